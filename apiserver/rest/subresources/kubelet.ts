@@ -9,10 +9,12 @@ import { children, text } from '../../kinds/rules/fields.js';
 import { findObject } from '../verbs/get.js';
 import { callWith, type RestCall, type RestReply } from '../rest-call.js';
 import type { RestDeps } from '../rest-deps.js';
+import { checkLogOptions } from './log-options.js';
 
 export async function connect(rest: RestDeps, call: RestCall): Promise<RestReply> {
   const { resource, subresource } = call;
-  if (subresource !== 'log') await admit(rest, call);
+  if (subresource === 'log') checkLogOptions(call.name ?? '', call.query);
+  else await admit(rest, call);
   if (call.verb === 'get' && streams.has(subresource)) await demandCreate(rest, call);
   const { name, port } =
     subresource === 'proxy' ? targetOf(call) : { name: call.name ?? '', port: '' };

@@ -214,6 +214,22 @@ describe('a pod', () => {
     expect(missing.message).toBe('pods "q" not found');
   });
 
+  it.each([
+    ['tailLines=0&limitBytes=1&sinceSeconds=1', 404, 'pods "q" not found'],
+    ['sinceTime=2020-01-01T00:00:00Z', 404, 'pods "q" not found'],
+    ['tailLines=-1', 422, 'PodLogOptions "q" is invalid: tailLines: Invalid value: -1: must be'],
+    ['limitBytes=0', 422, 'limitBytes: Invalid value: 0: must be greater than 0'],
+    ['sinceSeconds=0', 422, 'sinceSeconds: Invalid value: 0: must be greater than 0'],
+    ['sinceSeconds=0&sinceTime=', 422, 'is invalid: []: Forbidden: at most one of'],
+    ['stream=Stdout', 422, 'stream: Forbidden: may not be specified'],
+    ['tailLines=x', 400, 'strconv.ParseInt: parsing "x": invalid syntax'],
+    ['sinceTime=x', 400, 'cannot parse "x" as "2006"'],
+  ])('is looked for once the query of its log is right: %s', async (query, code, message) => {
+    const error = await desk.refusal('get', { ...pods, name: 'q', subresource: 'log', query });
+    expect(error.code).toBe(code);
+    expect(error.message).toContain(message);
+  });
+
   it('is spoken to by a container that it has', async () => {
     const container = (name: string) => ({ name, image: 'i' });
     const spec = { containers: ['a', 'b'].map(container), initContainers: [container('first')] };
