@@ -12,9 +12,12 @@ import { firstShape, ItemError, itemElement } from './typed-value.js';
 /** As many as anybody is told of other violations. */
 export function typeErrors(type: Type, value: Json): readonly string[] {
   const check = new TypeCheck(isJsonObject(value) ? value : {});
-  check.value(type, value, '');
+  check.value(type, value, () => '');
   return check.errors;
 }
+
+/** Written out for errors only: naming an item of a keyed list costs more than checking it. */
+type Place = () => string;
 
 class TypeCheck {
   readonly errors: string[] = [];
@@ -26,7 +29,7 @@ class TypeCheck {
     this.#shown = (value) => shownOf(configuration, () => goValue(value));
   }
 
-  value(type: Type, value: Json, path: string): void {
+  value(type: Type, value: Json, path: Place): void {
     if (this.#isFull) return;
     switch (firstShape(type, value)) {
       case 'map':
@@ -50,27 +53,29 @@ class TypeCheck {
     return this.errors.length >= violationsMax || this.#characters > errorCharactersMax;
   }
 
-  #tell(path: string, message: string): void {
-    const text = path === '' ? message : `${path}: ${message}`;
+  #tell(path: Place, message: string): void {
+    const place = path();
+    const text = place === '' ? message : `${place}: ${message}`;
     this.errors.push(text);
     this.#characters += text.length;
   }
 
-  #members(map: MapType, value: JsonObject, path: string): void {
+  #members(map: MapType, value: JsonObject, path: Place): void {
     for (const name of Object.keys(value)) {
       if (this.#isFull) return;
       const member = value[name];
       if (member === undefined) continue;
       const type = map.fields.get(name)?.type ?? map.others;
-      if (type === undefined) this.#tell(`${path}.${name}`, 'field not declared in schema');
-      else this.value(type, member, `${path}.${name}`);
+      if (type === undefined) this.#tell(() => `${path()}.${name}`, 'field not declared in schema');
+      else this.value(type, member, () => `${path()}.${name}`);
     }
   }
 
-  #items(list: ListType, value: readonly Json[], path: string): void {
+  #items(list: ListType, value: readonly Json[], path: Place): void {
     const type = list.item;
     if (list.kind === 'atomic') {
-      for (const [index, item] of value.entries()) this.value(type, item, `${path}[${index}]`);
+      for (const [index, item] of value.entries())
+        this.value(type, item, () => `${path()}[${index}]`);
       return;
     }
     const seen = new Set<string>();
@@ -78,14 +83,14 @@ class TypeCheck {
       if (this.#isFull) return;
       const element = this.#elementOf(list, item, path, index);
       if (element === undefined) continue;
-      const display = displayElement(element);
-      if (seen.has(element)) this.#tell(path, `duplicate entries for key ${display}`);
+      const display = (): string => displayElement(element);
+      if (seen.has(element)) this.#tell(path, `duplicate entries for key ${display()}`);
       seen.add(element);
-      this.value(type, item, path + display);
+      this.value(type, item, () => path() + display());
     }
   }
 
-  #elementOf(list: ListType, item: Json, path: string, index: number): string | undefined {
+  #elementOf(list: ListType, item: Json, path: Place, index: number): string | undefined {
     try {
       return itemElement(list, item);
     } catch (error) {
