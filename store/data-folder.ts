@@ -28,21 +28,25 @@ export async function lockDataFolder(folder: string): Promise<() => void> {
 }
 
 /**
- * As mkdir -p, readable by its owner only. Node's own recursive mkdir spins for ever where a folder exists but takes no
- * entries and says ENOENT (/proc); here the first refusal is the system's error.
+ * As mkdir -p, by default readable by its owner only. Node's own recursive mkdir spins for ever where a folder exists
+ * but takes no entries and says ENOENT (/proc); here the second refusal is the system's error.
  */
-export function makeFolder(path: string): void {
+export function makeFolder(path: string, mode = 0o700): void {
   try {
-    fs.mkdirSync(path, { mode: 0o700 });
+    makeLastFolder(path, mode);
   } catch (error) {
-    if (isCode(error, 'EEXIST')) {
-      requireFolder(path);
-      return;
-    }
-    const parent = dirname(path);
-    if (!isCode(error, 'ENOENT') || parent === path || fs.existsSync(parent)) throw error;
-    makeFolder(parent);
-    makeFolder(path);
+    if (!isCode(error, 'ENOENT') || dirname(path) === path) throw error;
+    makeFolder(dirname(path), mode);
+    makeLastFolder(path, mode);
+  }
+}
+
+function makeLastFolder(path: string, mode: number): void {
+  try {
+    fs.mkdirSync(path, { mode });
+  } catch (error) {
+    if (!isCode(error, 'EEXIST')) throw error;
+    requireFolder(path);
   }
 }
 

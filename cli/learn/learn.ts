@@ -1,13 +1,13 @@
 // frontdesk learn: a cluster to look into: its members as processes, each with a real log, and the page that shows what they do.
 // Ctrl-C ends all of it, and leaves nothing behind unless it was told to. Read next: member-process.ts, front.ts.
 import { rmSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../apiserver/console/console-server.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 import { must, parseArguments } from '../../apiserver/flags/flag-table.js';
-import { connectEtcd, systemClock, type KeyValueStore } from '../../store/index.js';
+import { connectEtcd, makeFolder, systemClock, type KeyValueStore } from '../../store/index.js';
 import { stopInTime, untilTold } from '../signals.js';
 import { learnFlags } from './flags.js';
 import { linksOf, processesOf } from './for-page.js';
@@ -54,7 +54,7 @@ async function open(
   flags: Flags,
   closes: (() => Promise<void> | void)[],
 ): Promise<string> {
-  await mkdir(folder, { recursive: true });
+  makeFolder(folder, 0o777);
   let page: ConsoleServer | undefined = undefined;
   const members = await membersIn(folder, count, (member, state) => {
     page?.tell({ type: 'state', at: systemClock.now(), member, state });

@@ -1,8 +1,9 @@
 // Scheduled snapshots: every interval a file in a folder, named by time and revision; old ones go only when a new one is
 // whole. After a failure it is tried again sooner. A restart goes on from the newest file there.
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../clock.js';
+import { makeFolder } from '../data-folder.js';
 import type { NodeSnapshot } from '../node.js';
 import { partSuffix, saveSnapshot } from './save.js';
 
@@ -132,7 +133,7 @@ class Runner implements ScheduledSnapshots {
     const { folder } = this.#schedule;
     const { clock } = this.#parts;
     const startMs = clock.monotonic();
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    makeFolder(folder);
     const snapshot = await this.#parts.snapshot();
     const { revision } = snapshot;
     const path = join(folder, nameOf(clock.now(), revision));
