@@ -1,15 +1,17 @@
 // frontdesk envtest-assets: a folder with the three programs that Go's envtest starts. kube-apiserver and etcd are scripts that run
 // this program; so `KUBEBUILDER_ASSETS=$(frontdesk envtest-assets) go test ./...` is all that a suite needs.
 import { createHash } from 'node:crypto';
-import { chmod, mkdir, readFile, realpath, rename, writeFile } from 'node:fs/promises';
+import { chmod, readFile, realpath, rename, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArguments, UsageError } from '../../apiserver/flags/flag-table.js';
 import { shellWord } from '../../apiserver/object/shell-word.js';
+import { makeFolder } from '../../store/index.js';
 import { commands } from '../commands.js';
 import { describeCommand } from '../help.js';
 import { packageVersion } from '../version.js';
 import { findKubectl } from './kubectl.js';
+import { startNode } from './start-node.js';
 
 /** Envtest asks both for --help before each start: the scripts know it, which saves two starts of this program. */
 const programs = ['kube-apiserver', 'etcd'];
@@ -20,11 +22,9 @@ export async function envtestAssets(argv: readonly string[]): Promise<number> {
   if (more.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(more[0])}`);
   // envtest looks for files that end in .exe there.
   if (process.platform === 'win32') throw new Error('envtest cannot start scripts on Windows');
-  const program = [process.execPath, await realpath(process.argv[1] ?? '')]
-    .map(shellWord)
-    .join(' ');
+  const program = await realpath(process.argv[1] ?? '');
   const folder = resolve(given ?? join(cacheFolder(), 'frontdesk', 'envtest', ownName(program)));
-  await mkdir(folder, { recursive: true });
+  makeFolder(folder, 0o777);
   // What was compiled at the first start is kept there.
   const compiled = `export NODE_COMPILE_CACHE=${shellWord(join(folder, 'compiled'))}`;
   await Promise.all([
@@ -33,7 +33,7 @@ export async function envtestAssets(argv: readonly string[]): Promise<number> {
       .map(async ([name, command]) => {
         const help = shellWord(await describeCommand(name, command));
         const answered = `case "$*" in --help) printf %s ${help}; exit;; esac`;
-        const started = `${compiled}\nexec ${program} ${name} "$@"`;
+        const started = `${compiled}\n${startNode([program, name])}`;
         await keepScript(join(folder, name), `${answered}\n${started}`);
       }),
     keepKubectl(folder),
@@ -43,8 +43,10 @@ export async function envtestAssets(argv: readonly string[]): Promise<number> {
 }
 
 /** Two installations have a folder each: what starts one of them would otherwise start the other a moment later. */
-const ownName = (program: string): string =>
-  `${packageVersion()}-${createHash('sha256').update(program).digest('hex').slice(0, 8)}`;
+function ownName(program: string): string {
+  const digest = createHash('sha256').update(`${process.execPath} ${program}`).digest('hex');
+  return `${packageVersion()}-${digest.slice(0, 8)}`;
+}
 
 function cacheFolder(): string {
   const { XDG_CACHE_HOME: chosen = '' } = process.env;

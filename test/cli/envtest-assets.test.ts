@@ -79,6 +79,11 @@ describe('the folder of assets', () => {
     await rm(join(place, 'frontdesk'), { recursive: true });
   });
 
+  it('ends with the reason where none can be made', async () => {
+    const { code, stderr } = await run(process.execPath, program, 'envtest-assets', '/proc/x/y');
+    expect([code, stderr]).toEqual([1, expect.stringContaining('/proc')]);
+  });
+
   /** The kubectl of assets that were made where the PATH has none. */
   async function withoutPath(name: string, cwd: string): Promise<Output> {
     const bare = join(folder, name);
