@@ -28,9 +28,11 @@ export class Ratcheting {
 
   /** Those that count. */
   async settle(errors: readonly FieldError[]): Promise<readonly FieldError[]> {
-    const { resource, turns } = this.#write;
+    const { resource, call, turns } = this.#write;
     if (errors.length === 0 || resource.isCustom === true) return errors;
-    const isLeaving = this.#old.metadata.deletionTimestamp !== undefined;
+    // A subresource may refuse an object for what it is (a static Pod is not resized): that is no old fault.
+    const isLeaving =
+      call.subresource === undefined && this.#old.metadata.deletionTimestamp !== undefined;
     const ratchets = [...ratchetsOf(resource.kind), ...(isLeaving ? [leaving] : [])];
     const counted: FieldError[] = [];
     for (const error of errors) {

@@ -72,3 +72,27 @@ it('what is being deleted gets no other fault of the same sort', async () => {
   expect((await desk.refusal('patch', { ...patch, body: more })).code).toBe(422);
   await desk.ask('patch', { ...patch, body: { metadata: { finalizers: null } } });
 });
+
+it('what is being deleted loses its finalizer when it has a fault and lacks a default', async () => {
+  const ask = { resource: 'pods', name: 'both' };
+  const metadata = { finalizers: ['example.com/a'] };
+  await storeAsIs(desk, ask, { metadata, spec: { ...pod, dnsPolicy: 'Odd' } }, ask.name);
+  await desk.ask('delete', ask);
+  const patch = { ...ask, contentType: 'application/merge-patch+json' };
+  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: null } } });
+  expect((await desk.refusal('get', ask)).code).toBe(404);
+});
+
+it.each([
+  ['resize', { containers: [{ name: 'other', image: 'other' }] }],
+  ['ephemeralcontainers', { ephemeralContainers: [{ name: 'debug', image: 'i' }] }],
+])('what /%s refuses of a Pod it refuses of one that is being deleted', async (name, spec) => {
+  const ask = { resource: 'pods', name };
+  const metadata = { name, annotations: { 'kubernetes.io/config.mirror': 'x' } };
+  const bound = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
+  await desk.ask('create', { resource: 'pods', body: { metadata, spec: bound } });
+  await desk.ask('delete', ask);
+  const patch = { ...ask, subresource: name, contentType: 'application/merge-patch+json' };
+  const { message } = await desk.refusal('patch', { ...patch, body: { spec } });
+  expect(message).toContain('Forbidden: static pods');
+});
