@@ -78,8 +78,11 @@ function podGraceSeconds(pod: KubeObject, asked: number | undefined): number {
   const phase = text(pod, 'status', 'phase');
   if (text(spec, 'nodeName') === '' || phase === 'Failed' || phase === 'Succeeded') return 0;
   const seconds = asked ?? optionalInteger(spec, 'terminationGracePeriodSeconds') ?? 0;
-  return seconds < 0 ? 1 : seconds;
+  return seconds < 0 ? 1 : Math.min(seconds, graceMaxSeconds);
 }
+
+/** The longest duration that Go has, 292 years: a year of five digits is no time to any client. */
+const graceMaxSeconds = 9_223_372_036;
 
 export const pod: Kind = {
   shortNames: ['po'],

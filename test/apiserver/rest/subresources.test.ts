@@ -173,6 +173,18 @@ describe('a pod', () => {
     expect((await desk.list(pods)).names).toEqual([]);
   });
 
+  it.each<[string, object, string]>([
+    ['its spec', { terminationGracePeriodSeconds: 9e18 }, ''],
+    ['the query', {}, 'gracePeriodSeconds=300000000000'],
+  ])('gets a deadline that can be read, whatever grace %s names', async (_where, spec, query) => {
+    await pod('bound', { nodeName: 'n1', ...spec });
+    const { object } = await desk.ask('delete', { ...pods, name: 'bound', query });
+    expect(object.metadata.deletionTimestamp).toBe('2318-04-12T23:47:16Z');
+    const again = { ...pods, name: 'bound', query: 'gracePeriodSeconds=5' };
+    const { metadata } = (await desk.ask('delete', again)).object;
+    expect(metadata.deletionTimestamp).toBe('2026-01-01T00:00:05Z');
+  });
+
   it('takes ephemeral containers, and keeps them', async () => {
     await pod('p');
     const at = { ...pods, name: 'p', subresource: 'ephemeralcontainers', contentType: merge };
