@@ -2,7 +2,8 @@
 // Mutation runs before the kind's own preparation and validation, validation after; both see dry runs too.
 import { equalJson } from '../object/json.js';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
-import { readManagers } from '../patch/fields/managers.js';
+import { readManagers, writeManagers } from '../patch/fields/managers.js';
+import { setManagedFields } from '../patch/fields/update.js';
 import type { Resource } from '../kinds/resource.js';
 import type { Guard } from '../storage/guarded-write.js';
 import type { UserInfo } from '../object/user-info.js';
@@ -127,7 +128,9 @@ function keepOwners(
   const { metadata } = object;
   if (equalJson(metadata.managedFields ?? null, before ?? null)) return;
   try {
-    readManagers(metadata.managedFields);
+    const managers = readManagers(metadata.managedFields);
+    if ([...managers.values()].some(({ entry }) => entry === undefined))
+      setManagedFields(object, writeManagers(managers));
   } catch (error) {
     if (before === undefined) delete metadata.managedFields;
     else metadata.managedFields = before;

@@ -3,6 +3,7 @@
 // back as they were read: clients that compare objects see no change where there is none.
 import { quote } from '../../object/api-error.js';
 import { compareText } from '../../object/byte-order.js';
+import { equalJson } from '../../object/json.js';
 import {
   isJsonObject,
   type Json,
@@ -54,7 +55,9 @@ export function readManagers(entries: readonly ManagedFieldsEntry[] | undefined)
     const fieldsType: string = entry.fieldsType ?? '';
     if (fieldsType !== 'FieldsV1') throw new Error(`invalid fieldsType ${quote(fieldsType)}`);
     const fields = readFieldSet(entry.fieldsV1);
-    add(managers, { ...described(entry), operation, apiVersion, fields });
+    // What is stored is believed: an entry with more than was understood, or in another spelling, is written anew.
+    const kept = equalJson(entry.fieldsV1, fields) ? entry : undefined;
+    add(managers, { ...described(entry), operation, apiVersion, fields, entry: kept });
   }
   return managers;
 }

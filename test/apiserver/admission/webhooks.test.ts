@@ -271,6 +271,16 @@ it('may forget the namespace, and break managedFields: the write goes on as if i
   expect(warnings).toEqual([expect.stringContaining('managedFields was in an invalid state')]);
 });
 
+it('leaves nothing in managedFields that is no field', async () => {
+  const admin = cluster.client();
+  await admin.create(configuration('Mutating'));
+  const entry = { manager: 'x', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' };
+  const value = [{ ...entry, fieldsV1: { 'f:data': {}, 'x:junk': '1' } }];
+  hook.answer = () => patch({ op: 'add', path: '/metadata/managedFields', value });
+  const { metadata } = await admin.create(configMap('a'));
+  expect(metadata.managedFields).toEqual([{ ...entry, fieldsV1: { 'f:data': {} } }]);
+});
+
 it('does not change an object with a patch that is none', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Mutating'));

@@ -41,3 +41,34 @@ it.each(['Foreground', 'Orphan'] as const)('an event goes at once, also in %s', 
   await admin.delete(event, { propagationPolicy: policy });
   await expect(admin.get(event)).rejects.toMatchObject({ code: 404 });
 });
+
+it.each([{ 'x:junk': '1' }, { 'f:data': { '.': { a: '1' }, 'f:a': {} } }])(
+  'of fields that a client says he owns only those are kept that are some: %j',
+  async (odd) => {
+    const admin = cluster.client();
+    const map = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'm', namespace: 'default' },
+    };
+    await admin.create({ ...map, data: { a: '1' } });
+    const fieldsV1 = { 'f:data': { '.': {}, 'f:a': {} } };
+    const entry = { manager: 'x', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' };
+    const managedFields = [{ ...entry, fieldsV1: { ...fieldsV1, ...odd } }];
+    const { metadata } = await admin.patch(map, { metadata: { managedFields } });
+    expect(metadata.managedFields).toEqual([{ ...entry, fieldsV1 }]);
+    expect(await admin.patch(map, { data: { a: '2' } })).toMatchObject({ data: { a: '2' } });
+  },
+);
+
+it.each(['9999-12-31T23:59:59.000000-23:00', '0000-01-01T00:00:00.000000+23:00'])(
+  'a time keeps its zone where its year would be none without: %s',
+  async (renewTime) => {
+    const admin = cluster.client();
+    const metadata = { name: 'l', namespace: 'default' };
+    const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata };
+    await admin.create({ ...lease, spec: { renewTime } });
+    const changed = await admin.patch(lease, { spec: { holderIdentity: 'a' } });
+    expect(changed).toMatchObject({ spec: { renewTime } });
+  },
+);
