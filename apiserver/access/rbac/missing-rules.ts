@@ -139,7 +139,8 @@ function* rightsOf(rule: PolicyRule): Generator<Right> {
 /** A star that is given is a name like any other: only a star covers it. */
 function holds(user: UserInfo, right: Right): (own: PolicyRule) => boolean {
   const { verb, group = '', resource = '', name = '', path } = right;
-  const [plural = '', subresource = ''] = resource.split('/');
+  // `pods/` is not `pods`, nor `pods/log/x` `pods/log`.
+  const [, plural = resource, subresource = ''] = /^([^/]*)\/(.+)$/s.exec(resource) ?? [];
   const about = { group, version: '', plural, subresource, namespace: '', name };
   const asked = { user, verb, resource: path === undefined ? about : undefined, path: path ?? '' };
   // A rule for the name '' is none for all names.

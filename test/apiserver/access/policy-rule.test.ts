@@ -93,6 +93,18 @@ describe('what somebody gives away', () => {
     expect(missing([pods], [all])).toEqual(['{APIGroups:["*"], Resources:["*"], Verbs:["*"]}']);
   });
 
+  it.each([
+    ['pods', 'pods/'],
+    ['pods/log', 'pods/log/x'],
+  ])('is not covered by %s where it is %s', (held, given) => {
+    const [own, other] = [
+      { ...pods, resources: [held] },
+      { ...pods, resources: [given] },
+    ];
+    expect(missing([own], [other])).toHaveLength(1);
+    expect(missing([other], [other])).toEqual([]);
+  });
+
   it('is told without what he has', () => {
     expect(
       missing([{ ...pods, verbs: ['get'] }], [{ ...pods, resources: ['pods', 'nodes'] }]),
