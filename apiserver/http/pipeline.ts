@@ -39,7 +39,10 @@ export function createPipeline(parts: PipelineParts, handler: Handler): Handler 
   const stages = inOrder({
     metrics: recordMetrics(parts.metrics),
     'request info': readRequestInfo,
-    deadline: setDeadline(parts.requestTimeoutMs, obstacles?.patience),
+    deadline: auditRefusals(
+      parts.auditLog,
+      setDeadline(parts.requestTimeoutMs, obstacles?.patience),
+    ),
     authentication: auditRefusals(
       parts.auditLog,
       authenticate(parts.authenticator, parts.anonymous),

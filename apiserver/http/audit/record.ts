@@ -9,8 +9,11 @@ import type { RequestInfo } from '../stages/request-info.js';
 import type { Auditing, AuditStage } from './policy.js';
 import { sourceIps } from './source-ips.js';
 
-/** A line that is longer helps nobody; the annotation is the one of kube-apiserver's truncating backend. */
-const bodyBytesMax = 1024 * 1024;
+/**
+ * More than a body or a stored object may have, and two of them fit what a busy log has left (audit-log.ts). The
+ * annotation is the one of kube-apiserver's truncating backend.
+ */
+const bodyBytesMax = 3.5 * 1024 * 1024;
 /** Of texts that anybody may make as long as he likes: the log would soon hold nothing else. */
 const textLengthMax = 1024;
 const truncated = 'audit.k8s.io/truncated';

@@ -6,6 +6,7 @@ import { AuditRecord } from '../audit/record.js';
 import { nameSelected } from '../../access/selection.js';
 import type { UserInfo } from '../../object/user-info.js';
 import type { Call, Stage } from '../call.js';
+import { inspectedBy } from './authorize.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
 
 export const audit =
@@ -14,18 +15,18 @@ export const audit =
     if (log !== undefined) begin(log, call);
   };
 
-/** Who is not let in is written down, too, in one line: somebody may be guessing tokens. */
+/** Whom a stage turns away before his name is known is written down, too, in one line: somebody may be guessing tokens. */
 export const auditRefusals =
-  (log: AuditLog | undefined, authentication: Stage): Stage =>
+  (log: AuditLog | undefined, stage: Stage): Stage =>
   (call) => {
-    if (log === undefined) return authentication(call);
+    if (log === undefined) return stage(call);
     const refused = (error: unknown): never => {
       call.user = unknown;
       noteRefused(log, call);
       throw error;
     };
     try {
-      return authentication(call)?.catch(refused);
+      return stage(call)?.catch(refused);
     } catch (error) {
       return refused(error);
     }
@@ -63,10 +64,12 @@ function begin(log: AuditLog, call: Call): void {
   if (isLongRunning(call.info)) followStart(call, write);
 }
 
-/** Who lists the one object with a name reads that object: else a policy for it would not see him. */
-function aimOf({ info, search, query }: Call): RequestInfo {
-  if (info.type === 'path' || info.name !== '' || !search.includes('fieldSelector=')) return info;
-  return { ...info, name: nameSelected(info.verb, query.get('fieldSelector') ?? '') };
+/** Who lists the one object with a name, or looks into its past, reads that object: else a policy for it would not see him. */
+function aimOf(call: Call): RequestInfo {
+  const { info, search } = call;
+  if (info.type === 'path') return inspectedBy(call) ?? info;
+  if (info.name !== '' || !search.includes('fieldSelector=')) return info;
+  return { ...info, name: nameSelected(info.verb, call.query.get('fieldSelector') ?? '') };
 }
 
 const followStart = (call: Call, write: (stage: AuditStage) => void): void => {

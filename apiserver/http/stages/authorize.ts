@@ -7,7 +7,7 @@ import {
 } from '../../access/authorizer.js';
 import { nameSelected, selectionOf } from '../../access/selection.js';
 import type { Call, Stage } from '../call.js';
-import { parseRequestInfo } from './request-info.js';
+import { parseRequestInfo, type ResourceInfo } from './request-info.js';
 
 export const authorize =
   (authorizer: Authorizer): Stage =>
@@ -55,9 +55,13 @@ function attributesOfPath(call: Call): Attributes {
   const { verb, path } = info;
   if (path === '/inspect/v1/moment')
     return { user, verb, resource: undefined, path: '/api', waiter: call };
-  if (path === '/inspect/v1/changes') {
-    const of = parseRequestInfo('GET', call.query.get('of') ?? '', '');
-    if (of.type === 'resource') return { user, verb: of.verb, resource: of, path, waiter: call };
-  }
-  return { user, verb, resource: undefined, path, waiter: call };
+  const of = inspectedBy(call);
+  return { user, verb: of?.verb ?? verb, resource: of, path, waiter: call };
+}
+
+/** What a request for a page reads, where that is an object. */
+export function inspectedBy(call: Call): ResourceInfo | undefined {
+  if (call.info.path !== '/inspect/v1/changes') return undefined;
+  const of = parseRequestInfo('GET', call.query.get('of') ?? '', '');
+  return of.type === 'resource' ? of : undefined;
 }

@@ -20,6 +20,7 @@ const json = '{"metadata": {"name": "b"}, "data": {"word": "plain"}}';
 const blanks = ' '.repeat(1024 * 1024);
 const unknown = `{"none": "${blanks}", ${json.slice(1)}`;
 const owned = '{"metadata": {"managedFields": []}, "data": {"word": "other"}}';
+const padded = { none: blanks.repeat(2), data: { word: 'padded' } };
 const jsonPatch = '[{"op": "remove", "path": "/data/word"}]';
 
 const sent = [
@@ -28,6 +29,7 @@ const sent = [
   ['POST', '', 'application/json', unknown.replace('"b"', '"c"')],
   ['PATCH', '/a', 'application/apply-patch+yaml', `apiVersion: v1\nkind: ConfigMap\n${yaml}`],
   ['PATCH', '/b', 'application/merge-patch+json', owned],
+  ['PATCH', '/b', 'application/merge-patch+json', JSON.stringify(padded)],
   ['PATCH', '/b', 'application/json-patch+json', jsonPatch],
   ['DELETE', '/b', 'application/json', '{"propagationPolicy": "Background"}'],
 ] as const;
@@ -65,10 +67,13 @@ it('an object is written down as it was understood: in YAML, behind blanks, amon
 
 it('patches and options are written down without managed fields, and work', () => {
   const others = events.filter(({ verb }) => verb !== 'create');
-  expect(others.map(({ responseStatus }) => responseStatus.code)).toEqual([200, 200, 200, 200]);
+  expect(others.map(({ responseStatus }) => responseStatus.code)).toEqual([
+    200, 200, 200, 200, 200,
+  ]);
   expect(others.map(({ requestObject }) => requestObject)).toEqual([
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { word: 'plain' } },
     { metadata: {}, data: { word: 'other' } },
+    padded,
     JSON.parse(jsonPatch),
     { propagationPolicy: 'Background' },
   ]);

@@ -34,6 +34,15 @@ const post = (other: TestServer, path: string, body: string) =>
   other.ask(path, { method: 'POST', body });
 
 describe('without a policy', () => {
+  it('who looks into the past of an object has read it; who is refused at once is there, too', async () => {
+    const [past, odd] = [`/inspect/v1/changes?of=${configmaps}/a`, `${configmaps}?timeout=x`];
+    const events = await written([], (other) => Promise.all([other.ask(past), other.ask(odd)]));
+    const last = (uri: string) => events.findLast(({ requestURI }) => requestURI === uri);
+    const objectRef = { resource: 'configmaps', namespace: 'default', name: 'a' };
+    expect(last(past)).toMatchObject({ level: 'Metadata', verb: 'get', objectRef });
+    expect(last(odd)).toMatchObject({ verb: 'list', responseStatus: { code: 400 } });
+  });
+
   it('all is written but the contents of Secrets and ConfigMaps', async () => {
     const pods = '/api/v1/namespaces/default/pods';
     const spec = '{\n "containers": [{"name": "c", "image": "i"}]\n}';
