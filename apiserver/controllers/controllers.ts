@@ -105,7 +105,10 @@ export async function startControllers(
   const { rest, signal, leadership = alwaysLeading, failed } = options;
   const { clock } = rest;
   const starting = which.map(({ name, start }) => {
-    const report = (error: unknown, about?: string): void => failed?.(name, error, about);
+    const report = (error: unknown, about?: string): void => {
+      // What was at work when the server stopped has not failed.
+      if (!signal.aborted) failed?.(name, error, about);
+    };
     const begin = async (term: AbortSignal): Promise<void> =>
       start({ ...options, clock, signal: term, report });
     return whileLeading({ leadership, clock, signal, start: begin, failed: report });
