@@ -15,6 +15,8 @@ export const logMessages = {
   'controller failed': 'error',
   'changed file is in use': 'info',
   'changed file cannot be used': 'error',
+  'replaced key is withdrawn': 'warn',
+  'certificate authority ends soon': 'warn',
   'certificates were not renewed': 'error',
   'kubeconfig not written': 'error',
   'etcd cannot be reached yet': 'warn',

@@ -27,7 +27,7 @@ export interface PkiRequest {
   /** Names and addresses the server answers to. */
   readonly hosts: readonly string[];
   readonly nowMs: number;
-  /** What the server runs with already: made again where it is near expiry. */
+  /** What the server runs with already: made again where it is near expiry, but for the authority, which others know. */
   readonly known?: Pki;
 }
 
@@ -43,7 +43,8 @@ export const adminName = 'kubernetes-admin';
 export async function openPki(request: PkiRequest): Promise<Pki> {
   const { hosts, nowMs } = request;
   const [oldAuthority, oldServing, oldAdmin] = await findPairs(request);
-  const authority = oldAuthority && isFresh(oldAuthority, nowMs) ? oldAuthority : undefined;
+  const stays = oldAuthority && (request.known !== undefined || isFresh(oldAuthority, nowMs));
+  const authority = stays ? oldAuthority : undefined;
   const usable = (pair: KeyPair | undefined): KeyPair | undefined =>
     pair && authority && isFresh(pair, nowMs) && isIssuedBy(pair, authority) ? pair : undefined;
   const serving = usable(oldServing);
@@ -133,7 +134,7 @@ export const validity = (nowMs: number, days: number): Validity => ({
   notAfterMs: nowMs + days * dayMs,
 });
 
-export function isFresh(pair: KeyPair, nowMs: number): boolean {
+export function isFresh(pair: Pick<KeyPair, 'certificate'>, nowMs: number): boolean {
   const { validFrom, validTo } = new X509Certificate(pair.certificate);
   return Date.parse(validFrom) <= nowMs && Date.parse(validTo) - renewBeforeMs > nowMs;
 }

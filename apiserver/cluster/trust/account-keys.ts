@@ -18,7 +18,7 @@ import type { RestDeps } from '../../rest/rest-deps.js';
 import { makeFolder } from '../../../store/index.js';
 import { followFiles, NotUsableYet } from '../followed-file.js';
 import { readNamed } from '../named-file.js';
-import { publish, shareTrust, type Shared } from './shared-trust.js';
+import { publishNext, shareTrust, type Shared } from './shared-trust.js';
 import type { TrustGround } from './trust.js';
 
 const publicKeys: Shared = {
@@ -81,12 +81,14 @@ async function openKeys(
   };
   renew();
   const { signal } = lifetime;
-  const isKept = config.dataDir !== undefined;
-  const sharing = { store, clock, signal, root, isKept, shared: publicKeys, changed: learn };
+  const sharing = {
+    ...{ store, clock, signal, root, log, dataDir: config.dataDir },
+    ...{ shared: publicKeys, own: () => publicHalf(signing), changed: learn },
+  };
   const changed = async (key: SigningKey): Promise<void> => {
     // The others know it before there are tokens of it.
     if (!config.inMemory)
-      await publish({ ...sharing, own: publicHalf(key) }).catch((cause: unknown) => {
+      await publishNext(sharing, publicHalf(key)).catch((cause: unknown) => {
         throw new NotUsableYet('the other servers cannot be told of it', { cause });
       });
     former.push(signing);
@@ -100,7 +102,7 @@ async function openKeys(
     const following = { clock, signal, log, flag, paths: [path], read, changed: () => undefined };
     void followFiles(following, [pem]);
   }
-  if (!config.inMemory) learn(await shareTrust({ ...sharing, own: publicHalf(signing) }));
+  if (!config.inMemory) learn(await shareTrust(sharing));
   return () => keys;
 }
 

@@ -1,9 +1,9 @@
 // What a server proves itself with, and whom it believes, while it runs: files that flags name are followed, and the certificates
-// that it made itself are made again before they expire. Its authority holds for ten years, and is looked at with each start.
+// that it made itself are made again before they expire. Its authority holds for ten years, and is replaced by a start only.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Config } from '../../flags/config.js';
 import type { KeyPair } from '../../pki/certificates.js';
-import { openPki, type Pki, type PkiRequest } from '../../pki/pki.js';
+import { isFresh, openPki, type Pki, type PkiRequest } from '../../pki/pki.js';
 import { pause, systemTimeMs } from '../../../store/index.js';
 import { followFiles } from '../followed-file.js';
 import {
@@ -50,9 +50,7 @@ export class OwnPki implements Pki {
   /** False: those there are hold for more than a month. */
   async renew(nowMs: number): Promise<boolean> {
     const made = await openPki({ ...this.#request, nowMs, known: this.#pki });
-    const isOther = made.serving !== this.serving || made.admin !== this.admin;
-    // An authority of its own would have to be told to others first.
-    if (!isOther || made.authority !== this.authority) return false;
+    if (made.serving === this.serving && made.admin === this.admin) return false;
     this.#pki = made;
     return true;
   }
@@ -130,6 +128,8 @@ async function renewOwn({ pki, trust, clock, lifetime, log }: Renewed): Promise<
   for (;;) {
     await pause(clock, dayMs, lifetime.signal);
     if (lifetime.signal.aborted) return;
+    if (!isFresh({ certificate: pki.authority }, systemTimeMs()))
+      log('certificate authority ends soon', { at: new X509Certificate(pki.authority).validTo });
     try {
       if (await pki.renew(systemTimeMs())) trust.renewed();
     } catch (error) {

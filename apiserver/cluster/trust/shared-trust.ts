@@ -6,7 +6,9 @@
 import { X509Certificate } from 'node:crypto';
 import { encodeKey } from '../../storage/store-keys.js';
 import { pause, prefixEnd, type Clock, type KeyValueStore } from '../../../store/index.js';
+import type { Log } from '../log.js';
 import { publishAuthority } from './own-authority.js';
+import { noteRotation, withdrawReplaced, type Published } from './published.js';
 
 /** What servers tell each other: texts of one sort. */
 export interface Shared {
@@ -31,10 +33,11 @@ export interface TrustRequest {
   readonly signal: AbortSignal;
   /** Of the registry's keys, e.g. `/registry`. */
   readonly root: string;
-  /** PEM of this server's authority, or whatever else is shared. */
-  readonly own: string;
-  /** It outlives the process, in a folder. */
-  readonly isKept: boolean;
+  /** PEM of this server's authority, or whatever else is shared, as it is now. */
+  readonly own: () => string;
+  /** Undefined: what is shared ends with the process. */
+  readonly dataDir: string | undefined;
+  readonly log: Log;
   /** All there are, this server's first; called when others come or go. */
   readonly changed: (all: readonly string[]) => void;
 }
@@ -48,28 +51,40 @@ const prefixOf = ({ root, shared = authorities }: TrustRequest): string =>
 /** Publishes what this server has and resolves with all there are; goes on following them until the signal. */
 export async function shareTrust(request: TrustRequest): Promise<readonly string[]> {
   const { signal } = request;
-  await publish(request);
+  await publish(request, request.own(), withdrawReplaced);
   const first = await read(request);
   void follow(request, first.revision);
   signal.throwIfAborted();
   return first.all;
 }
 
-/** For who has another one than before: what was published stays as long as the server. */
-export const publish = (request: TrustRequest): Promise<void> => {
-  const { own, shared = authorities } = request;
-  return publishAuthority({ ...request, key: prefixOf(request) + shared.nameOf(own) });
-};
+/** For who is about to have another one than before: what was published stays. */
+export const publishNext = (request: TrustRequest, next: string): Promise<void> =>
+  publish(request, next, noteRotation);
+
+async function publish(
+  request: TrustRequest,
+  own: string,
+  before?: (published: Published) => Promise<void>,
+): Promise<void> {
+  const { dataDir, shared = authorities } = request;
+  const key = prefixOf(request) + shared.nameOf(own);
+  if (dataDir !== undefined)
+    await before?.({ ...request, dataDir, key, sort: shared.folder.slice(1) });
+  await publishAuthority({ ...request, own, key, isKept: dataDir !== undefined });
+}
 
 async function read(request: TrustRequest): Promise<{ all: readonly string[]; revision: number }> {
-  const { store, own, clock, shared = authorities } = request;
+  const { store, clock, shared = authorities } = request;
   const key = encodeKey(prefixOf(request));
   const newestFirst = { target: 'create', order: 'descend' } as const;
   const query = { key, end: prefixEnd(key), sort: newestFirst, limit: sharedMax };
   const { kvs, revision } = await store.range(query);
-  const others = kvs
-    .map(({ value }) => new TextDecoder().decode(value))
-    .filter((pem) => pem !== own && shared.isGood(pem, clock.now()));
+  const texts = kvs.map(({ value }) => new TextDecoder().decode(value));
+  const own = request.own();
+  // Servers may have the same key, and one of them has taken it back: this one still signs with it.
+  if (!texts.includes(own) && texts.length < sharedMax) await publish(request, own);
+  const others = texts.filter((pem) => pem !== own && shared.isGood(pem, clock.now()));
   return { all: [own, ...others], revision };
 }
 

@@ -73,8 +73,9 @@ export async function openTrust(
       clock,
       signal: lifetime.signal,
       root,
-      own: pki.authority,
-      isKept: config.dataDir !== undefined,
+      log,
+      own: () => pki.authority,
+      dataDir: config.dataDir,
       changed: (all) => {
         authorities = all;
         tell();

@@ -11,6 +11,7 @@ import type { Cluster } from '../../../apiserver/index.js';
 import { newKey } from '../../../apiserver/pki/certificates.js';
 import { start } from '../../support/cluster-in-process.js';
 import { Interruption } from '../../support/interrupted-store.js';
+import { PatientClock } from '../../support/patient-clock.js';
 import { Desk } from '../rest/desk.js';
 
 let folder = '';
@@ -41,6 +42,32 @@ describe('the key of a server', () => {
     const token = await tokenOf(first);
     await first.stop();
     expect(await reviewed(await start(options), token)).toMatchObject({ authenticated: true });
+  });
+
+  it('holds after it was changed, until the server starts with yet another', async () => {
+    const clock = new PatientClock(5_000);
+    const options = { dataDir: join(folder, 'robbed'), clock };
+    const path = join(options.dataDir, 'pki', 'service-account.key');
+    const first = await start(options);
+    const tokens = [await tokenOf(first)];
+    await writeFile(path, newKey());
+    while (tokens.length < 2) {
+      clock.pass(5_000);
+      await new Promise((resolve) => setImmediate(resolve));
+      const token = await tokenOf(first);
+      if (token.split('.')[0] !== tokens[0]?.split('.')[0]) tokens.push(token);
+    }
+    await first.stop();
+    const reviewedAfterStart = async (): Promise<readonly unknown[]> => {
+      const cluster = await start(options);
+      const verdicts = await Promise.all(tokens.map((token) => reviewed(cluster, token)));
+      await cluster.stop();
+      return verdicts;
+    };
+    const [good, bad] = [{ authenticated: true }, { error: expect.stringContaining('no keys') }];
+    expect(await reviewedAfterStart()).toMatchObject([good, good]);
+    await rm(join(options.dataDir, 'pki'), { recursive: true });
+    expect(await reviewedAfterStart()).toMatchObject([bad, bad]);
   });
 
   it('is known to the servers that share its store', async () => {

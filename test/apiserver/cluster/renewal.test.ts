@@ -1,7 +1,8 @@
 // Keys and certificates change while the server runs: new connections see the new ones, and who was trusted no longer is not served.
 import { once } from 'node:events';
-import { writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { Agent } from 'node:https';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
@@ -32,6 +33,17 @@ it('the certificates that a server made are made again a month before they expir
   expect(pki.authority).toBe(authority);
   expect(pki.serving.certificate).not.toBe(serving.certificate);
   expect(pki.admin.certificate).not.toBe(admin.certificate);
+});
+
+it('a server that runs keeps its authority to the end, in its files too', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-renewal-'));
+  const pki = await OwnPki.open({ directory, keep: true, hosts: ['localhost'] });
+  const { authority } = pki;
+  expect(await pki.renew(systemTimeMs() + 3640 * dayMs)).toBe(true);
+  expect(pki.authority).toBe(authority);
+  expect(await readFile(join(directory, 'ca.crt'), 'utf8')).toBe(authority);
+  expect(await readFile(join(directory, 'admin.crt'), 'utf8')).toBe(pki.admin.certificate);
+  await rm(directory, { recursive: true });
 });
 
 it('a file with a certificate that cannot be read is not used, whatever else is in it', () => {

@@ -1,6 +1,9 @@
 import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
 import {
   createAuthority,
   createClientCertificate,
@@ -17,6 +20,12 @@ const clock = new SteppedClock(nowMs);
 const authority = (name: string, days = 10): KeyPair =>
   createAuthority(name, { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + days * dayMs });
 
+const folder = mkdtempSync(join(tmpdir(), 'frontdesk-trust-'));
+let serial = 0;
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
 let lifetime = new AbortController();
 afterEach(() => {
   lifetime.abort();
@@ -29,16 +38,17 @@ const share = (
   own: KeyPair,
   changed: (all: readonly string[]) => void = () => undefined,
   root = '/registry',
-  more: { readonly isKept?: boolean; readonly signal?: AbortSignal } = {},
+  more: { readonly dataDir?: string | undefined; readonly signal?: AbortSignal } = {},
 ) =>
   shareTrust({
     store: shared,
     clock,
     signal: lifetime.signal,
     root,
-    own: own.certificate,
+    own: () => own.certificate,
     changed,
-    isKept: true,
+    dataDir: join(folder, `${serial++}`),
+    log: () => undefined,
     ...more,
   });
 
@@ -63,7 +73,7 @@ describe('servers that share a store', () => {
   it('take their authority along when they have no folder, and keep it as long as they live', async () => {
     const shared = store();
     const [living, next] = [authority('living'), authority('next')];
-    await share(shared, living, undefined, undefined, { isKept: false });
+    await share(shared, living, undefined, undefined, { dataDir: undefined });
     // It was cut off from the store for too long.
     const [lost] = await shared
       .range({ key: Uint8Array.of(0), end: Uint8Array.of(0) })
@@ -72,7 +82,7 @@ describe('servers that share a store', () => {
     for (let start = 0; start < 70; start++) {
       const end = new AbortController();
       const own = authority(`start ${start}`);
-      await share(shared, own, undefined, undefined, { isKept: false, signal: end.signal });
+      await share(shared, own, undefined, undefined, { dataDir: undefined, signal: end.signal });
       end.abort();
     }
     for (let tens = 0; tens < 30; tens++) {
@@ -82,6 +92,35 @@ describe('servers that share a store', () => {
     const known = await share(shared, next);
     const names = known.map((pem) => new X509Certificate(pem).subject);
     expect(names).toEqual(['CN=next', 'CN=living']);
+  });
+
+  it('take back what they had when they start with another, and the others hear of it', async () => {
+    const shared = store();
+    const [stolen, next, other] = [authority('stolen'), authority('next'), authority('other')];
+    const [dataDir, end] = [join(folder, 'robbed'), new AbortController()];
+    await share(shared, stolen, undefined, undefined, { dataDir, signal: end.signal });
+    let known = await share(shared, other, (all) => (known = all));
+    expect(known).toContain(stolen.certificate);
+    end.abort();
+    const own = await share(shared, next, undefined, undefined, { dataDir });
+    expect(own).toEqual([next.certificate, other.certificate]);
+    while (!known.includes(next.certificate)) await nextTurn();
+    expect(known).toEqual([other.certificate, next.certificate]);
+  });
+
+  it('tell again what they still have, when one who had the same takes it back', async () => {
+    const shared = store();
+    const [same, next] = [authority('same'), authority('next')];
+    const [dataDir, end] = [join(folder, 'first'), new AbortController()];
+    await share(shared, same, undefined, undefined, { dataDir, signal: end.signal });
+    await share(shared, same);
+    end.abort();
+    let known: readonly string[] = [];
+    await share(shared, next, (all) => (known = all), undefined, { dataDir });
+    // Whatever was told before, this is told later.
+    await share(shared, authority('last'));
+    while (known.length < 3) await nextTurn();
+    expect(known).toContain(same.certificate);
   });
 
   it('keep their keys to themselves', async () => {
