@@ -85,8 +85,11 @@ const join = (list: List, separator = ''): Result => {
   return pieces.join(separator);
 };
 
+/** Go's blanks, which are not those of JavaScript's trim(). */
 const blanks = '\\t-\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000';
-const outerBlanks = new RegExp(`^[${blanks}]+|[${blanks}]+$`, 'g');
+/** From the first that is no blank to the last. An expression for blanks at the end would begin anew at each in the middle. */
+const inner = new RegExp(`[^${blanks}](?:.*[^${blanks}])?`, 's');
+const trim = (text: string): string => inner.exec(text)?.[0] ?? '';
 
 const escapes: Readonly<Record<string, string>> = {
   '\x07': '\\a',
@@ -139,9 +142,7 @@ export const strings: Library = {
       ascii(text, /[a-z]+/g, (letters) => letters.toUpperCase()),
     ),
   ],
-  trim: [
-    overload('string_trim', 'string.() -> string', (text: string) => text.replace(outerBlanks, '')),
-  ],
+  trim: [overload('string_trim', 'string.() -> string', trim)],
   format: [
     overload('string_format', 'string.(list<dyn>) -> string', (text: string, values: List) =>
       format(text, [...values]),
