@@ -1,5 +1,5 @@
 // PersistentVolumeClaim: immutable but for growing, and for naming its volume once.
-import type { JsonObject, KubeObject } from '../../object/kube-object.js';
+import type { Json, JsonObject, KubeObject } from '../../object/kube-object.js';
 import { compareQuantities, formatQuantity, parseQuantity } from '../../object/quantity.js';
 import { column, textAt, textOf, textOr, wide, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -23,17 +23,33 @@ import { isNegative, quantities, quantityOf } from '../rules/quantities.js';
 import { clearStatus, keepStatus } from '../rules/status.js';
 import { claimSpec } from './claim-spec.js';
 import { settleSources } from './sources.js';
-import { accessModes, classOf, phaseOf } from './volume-cells.js';
+import { accessModes, classAnnotation, classOf, phaseOf } from './volume-cells.js';
 
 const nothing = parseQuantity('0');
+
+const annotatedClass = (claim: JsonObject): Json | undefined =>
+  child(claim, 'metadata', 'annotations')?.[classAnnotation];
+
+/** Once, and then the one that its annotation has named. An empty one says that no class is wanted. */
+function getsClass(claim: JsonObject, old: JsonObject): boolean {
+  const name = child(claim, 'spec')?.['storageClassName'];
+  if (name === undefined || isSet(old, 'spec', 'storageClassName')) return false;
+  return (annotatedClass(old) ?? name) === name;
+}
+
+/** Quotas and the right to grow go by it. It may give way to the field. */
+const checkAnnotatedClass: Rule<KubeObject> = (claim, at) => {
+  const [next, old] = [annotatedClass(claim), annotatedClass(at.scope)];
+  if ((next ?? '') === (old ?? '') || (next === undefined && getsClass(claim, at.scope))) return;
+  at.invalid(`metadata.annotations.${classAnnotation}`, next ?? '', 'field is immutable');
+};
 
 /** The new spec with the old values where a change is allowed. */
 function withoutMutable(claim: JsonObject, old: JsonObject): JsonObject {
   const spec = child(claim, 'spec');
   const oldSpec = child(old, 'spec');
   const mutable: string[] = text(oldSpec, 'volumeName') === '' ? ['volumeName'] : [];
-  // An empty one says that no class is wanted.
-  if (!isSet(oldSpec, 'storageClassName')) mutable.push('storageClassName');
+  if (getsClass(claim, old)) mutable.push('storageClassName');
   if (text(claim, 'status', 'phase') === 'Bound') {
     mutable.push('resources.requests.storage', 'volumeAttributesClassName');
   }
@@ -44,6 +60,7 @@ const volumeModeKept = unchanged(['spec.volumeMode', 'volumeMode']);
 
 const checkUpdate: Rule<KubeObject> = (claim, at) => {
   const oldSpec = child(at.scope, 'spec');
+  checkAnnotatedClass(claim, at);
   const rest = withoutMutable(claim, at.scope);
   if (!sameMeaning(rest, oldSpec))
     at.forbidden(

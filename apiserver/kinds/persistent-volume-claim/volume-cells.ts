@@ -21,9 +21,12 @@ export function accessModes(modes: readonly string[]): string {
 export const phaseOf = (item: JsonObject): string =>
   isSet(item, 'metadata', 'deletionTimestamp') ? 'Terminating' : textAt(item, 'status', 'phase');
 
+/** The older way to name a class; it counts before the field. */
+export const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
+
 export const classOf = (item: JsonObject): string =>
   textOr(
     textAt(item, 'spec', 'storageClassName'),
     objectAt(item, 'metadata', 'annotations'),
-    'volume.beta.kubernetes.io/storage-class',
+    classAnnotation,
   );

@@ -64,3 +64,26 @@ it('a claim without a class may get one, one that wants none may not', async () 
   const refused = await desk.refusal('patch', { ...claims, name: 'none', contentType, body });
   expect(refused.code).toBe(422);
 });
+
+it.each<[string | undefined, string | null, string | undefined, number]>([
+  ['gold', 'cheap', undefined, 422],
+  ['gold', null, undefined, 422],
+  [undefined, 'gold', undefined, 422],
+  ['gold', 'gold', 'cheap', 422],
+  ['', '', 'cheap', 422],
+  ['gold', 'gold', 'gold', 200],
+  ['gold', null, 'gold', 200],
+])('a claim annotated with the class %j, then %j, and naming %j', async (was, is, named, code) => {
+  const annotated = (name: string | null | undefined) => ({
+    annotations: { 'volume.beta.kubernetes.io/storage-class': name },
+  });
+  const claims = { resource: 'persistentvolumeclaims' };
+  const body = { metadata: { generateName: 'c', ...annotated(was) }, spec: claim };
+  const { name = '' } = (await desk.create({ ...claims, body })).metadata;
+  const patch = {
+    ...{ ...claims, name, contentType: 'application/merge-patch+json' },
+    body: { metadata: annotated(is), spec: { storageClassName: named } },
+  };
+  const answer = await (code === 200 ? desk.ask('patch', patch) : desk.refusal('patch', patch));
+  expect(answer.code).toBe(code);
+});
