@@ -10,10 +10,10 @@ export interface Ratchet {
    * When it does not count.
    * - `untouched`: the part of the object that the first group of `field` names is as it was.
    * - `kept`: the old object had this very value in some such place.
-   * - `there`: the old object had this very violation in this very place.
+   * - `as often`: the old object had this very violation there as often, if in other items of a list.
    * - `known`: the old object had any violation of this sort there.
    */
-  readonly stays: 'untouched' | 'kept' | 'there' | 'known';
+  readonly stays: 'untouched' | 'kept' | 'as often' | 'known';
   /** With `known`: any old violation of these fields will do. */
   readonly because?: RegExp;
 }
@@ -92,7 +92,7 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
 };
 
 /** Of what is being deleted: whoever takes away its last finalizer need not mend it first, and may not even be able to. */
-export const leaving: Ratchet = { field: /^/, stays: 'there' };
+export const leaving: Ratchet = { field: /^/, stays: 'as often' };
 
 /** Of a built-in kind. */
 export const ratchetsOf = (kind: string): readonly Ratchet[] => [

@@ -1,6 +1,6 @@
 // Ratcheting: which violations of an updated object count. Those of a built-in kind that were there before and that Kubernetes lets stay
 // do not (kinds/ratchets.ts), nor does what this endpoint cannot change. Custom resources: custom/.
-import type { FieldError } from '../object/field-error.js';
+import { violationsMax, type FieldError } from '../object/field-error.js';
 import { equalJson } from '../object/json.js';
 import { isJsonObject, type Json, type KubeObject } from '../object/kube-object.js';
 import { leaving, ratchetsOf, type Ratchet } from '../kinds/ratchets.js';
@@ -16,7 +16,7 @@ export class Ratcheting {
   readonly #find: FindErrors;
   /** Whether they are as they were. */
   readonly #parts = new Map<string, boolean>();
-  readonly #sorts = new Map<Ratchet, ReadonlySet<string>>();
+  readonly #sorts = new Map<Ratchet, Map<string, number>>();
   #before: readonly FieldError[] | undefined;
 
   constructor(write: WriteCall, next: KubeObject, old: KubeObject, find: FindErrors) {
@@ -30,6 +30,8 @@ export class Ratcheting {
   async settle(errors: readonly FieldError[]): Promise<readonly FieldError[]> {
     const { resource, call, turns } = this.#write;
     if (errors.length === 0 || resource.isCustom === true) return errors;
+    // Nobody has looked behind these.
+    if (errors.length >= violationsMax) return errors;
     // A subresource may refuse an object for what it is (a static Pod is not resized): that is no old fault.
     const isLeaving =
       call.subresource === undefined && this.#old.metadata.deletionTimestamp !== undefined;
@@ -58,7 +60,12 @@ export class Ratcheting {
   }
 
   #stays(ratchet: Ratchet, error: FieldError): boolean {
-    if (ratchet.stays !== 'untouched') return this.#knownTo(ratchet).has(sortOf(ratchet, error));
+    if (ratchet.stays !== 'untouched') {
+      const [known, sort] = [this.#knownTo(ratchet), sortOf(ratchet, error)];
+      const times = known.get(sort) ?? 0;
+      if (ratchet.stays === 'as often') known.set(sort, times - 1);
+      return times > 0;
+    }
     const [, part = ''] = ratchet.field.exec(error.field) ?? [];
     const isSame =
       this.#parts.get(part) ?? equalJson(valueAt(this.#next, part), valueAt(this.#old, part));
@@ -66,15 +73,17 @@ export class Ratcheting {
     return isSame;
   }
 
-  /** What a ratchet lets stay: there may be a thousand of each. */
-  #knownTo(ratchet: Ratchet): ReadonlySet<string> {
+  /** What a ratchet lets stay, and how often it was there: there may be a thousand of each. */
+  #knownTo(ratchet: Ratchet): Map<string, number> {
     const known = this.#sorts.get(ratchet);
     if (known !== undefined) return known;
     const { because } = ratchet;
     const found = (this.#before ?? []).filter((error) =>
       because === undefined ? concerns(ratchet, error) : because.test(error.field),
     );
-    const sorts = new Set(found.map((error) => sortOf(ratchet, error)));
+    const sorts = new Map<string, number>();
+    for (const sort of found.map((error) => sortOf(ratchet, error)))
+      sorts.set(sort, (sorts.get(sort) ?? 0) + 1);
     this.#sorts.set(ratchet, sorts);
     return sorts;
   }
@@ -89,8 +98,9 @@ const concerns = ({ field, message }: Ratchet, error: FieldError): boolean =>
 /** Violations of one sort stand or fall together. */
 function sortOf({ stays, because }: Ratchet, { field, reason, message }: FieldError): string {
   if (stays === 'kept') return message;
-  if (stays === 'there') return `${field} ${message}`;
-  return because === undefined ? `${reason} ${field.replaceAll(/\[\d+\]/g, '[]')}` : '';
+  const anyItem = field.replaceAll(/\[\d+\]/g, '[]');
+  if (stays === 'as often') return `${anyItem} ${message}`;
+  return because === undefined ? `${reason} ${anyItem}` : '';
 }
 
 /** `spec.tls[0].secretName`, `metadata.annotations[example.com/a]` */

@@ -96,3 +96,27 @@ it.each([
   const { message } = await desk.refusal('patch', { ...patch, body: { spec } });
   expect(message).toContain('Forbidden: static pods');
 });
+
+it('what is being deleted loses a finalizer before one that is faulty', async () => {
+  const ask = { resource: 'secrets', name };
+  await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a', 'bare'] } }, name);
+  await desk.ask('delete', ask);
+  const patch = { ...ask, contentType: 'application/merge-patch+json' };
+  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: ['bare'] } } });
+});
+
+it('no new fault hides behind more old ones than are told', async () => {
+  const ask = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings', name: 'many' };
+  const subjects = Array.from({ length: 1_001 }, () => ({
+    apiGroup: ask.group,
+    kind: 'User',
+    name: '',
+  }));
+  const roleRef = { apiGroup: ask.group, kind: 'Role', name: 'r' };
+  const metadata = { finalizers: ['example.com/a'] };
+  await storeAsIs(desk, ask, { metadata, roleRef, subjects }, ask.name);
+  await desk.ask('delete', ask);
+  const body = { subjects: [...subjects, { kind: 'Other', name: 'x' }] };
+  const patch = { ...ask, contentType: 'application/merge-patch+json', body };
+  expect((await desk.refusal('patch', patch)).code).toBe(422);
+});
