@@ -43,11 +43,14 @@ export const lookupAllIn =
 
 export function foundIn(cache: WatchCache, namespace?: string): Found | Promise<Found> {
   const found = (): Found => {
-    const below = cache.kind.prefix + (namespace === undefined ? '' : `${namespace}/`);
+    const below = prefixIn(cache, namespace);
     return { entries: cache.all(namespace), unchanged: { below, revision: cache.revision } };
   };
   return cache.ready({ type: 'any' })?.then(found) ?? found();
 }
+
+export const prefixIn = ({ kind }: WatchCache, namespace: string | undefined): string =>
+  kind.prefix + (namespace === undefined ? '' : `${namespace}/`);
 
 /** As many of a namespace as somebody waits for, one after the other; others have their turns between them. */
 export type LookupIn = (kind: LookedUpKind, namespace: string) => AsyncGenerator<KubeObject>;

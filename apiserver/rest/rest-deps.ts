@@ -2,7 +2,7 @@
 // keeps state of its own.
 import type { AdmissionChain } from '../admission/chain.js';
 import type { TokenReview } from '../access/authenticator.js';
-import { ledgerOf } from '../admission/quota/ledger.js';
+import { ledgerOf, quotaLine } from '../admission/quota/ledger.js';
 import type { Authorizer, RuleResolver } from '../access/authorizer.js';
 import type { AccountTokens } from '../access/service-accounts/account-tokens.js';
 import { formatTime } from '../object/time.js';
@@ -136,6 +136,7 @@ export function placeOf(
     claims:
       claims && ((object) => claims(object).map((claim) => ({ ...claim, key: root + claim.key }))),
     ledger: ledgerOf(rest, resource, namespace, key),
+    line: quotaLine(rest, resource, namespace),
   };
 }
 

@@ -45,6 +45,8 @@ export interface ObjectPlace {
   readonly name: string;
   readonly claims?: ((object: KubeObject) => readonly HeldClaim[]) | undefined;
   readonly ledger?: Ledger | undefined;
+  /** Where its writers stand in line, if others write it beside their own objects. Default: its key. */
+  readonly line?: string | undefined;
 }
 
 /**
@@ -132,7 +134,7 @@ export class ObjectStore {
     options: WriteOptions,
   ): Promise<Written> {
     return this.inTurn(async (turn) => {
-      if (options.isInTurn !== true && !options.dryRun) await turn.comeAfter(place.key);
+      if (options.isInTurn !== true && !options.dryRun) await turn.comeAfter(lineOf(place));
       return this.write({ place, change, options }, turn, await this.read(place));
     });
   }
@@ -198,7 +200,7 @@ export class ObjectStore {
     const lost = losses[0]?.lost[0];
     const hasWaited =
       lost === undefined
-        ? options.isInTurn !== true && (await turn.take(place.key))
+        ? options.isInTurn !== true && (await turn.take(lineOf(place)))
         : await turn.take('key' in lost ? lost.key : lost.below);
     const { found, revision } = hasWaited
       ? await this.look(place)
@@ -225,6 +227,8 @@ export class ObjectStore {
     if ((await this.read(place)) !== undefined) throw alreadyExists(place, place.name);
   }
 }
+
+const lineOf = ({ line, key }: ObjectPlace): string => line ?? key;
 
 /** Undefined: all of it has to be decided anew. What was `entered` is, each time. */
 async function renew(

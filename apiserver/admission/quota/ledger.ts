@@ -13,7 +13,7 @@ import { unchanged, type Guard, type RangeCondition } from '../../storage/guarde
 import type { Ledger } from '../../storage/object-store.js';
 import { encodeKey } from '../../storage/store-keys.js';
 import type { Clock, Op } from '../../../store/index.js';
-import { foundIn, type Found } from '../lookup.js';
+import { foundIn, prefixIn, type Found } from '../lookup.js';
 import { measureOf, type Amounts, type Measure } from './measures.js';
 import { Charged, quotaOf, resourceQuotas, type Quota } from './quota.js';
 
@@ -47,6 +47,20 @@ export function ledgerOf(
     const found = foundIn(cache, namespace);
     return found instanceof Promise ? found.then((all) => enter(all, write)) : enter(found, write);
   };
+}
+
+/**
+ * Of a quota: the line of all who write under the quotas of its namespace, and so write it. Whoever stood in another
+ * would lose to them for as long as they go on.
+ */
+export function quotaLine(
+  { caches }: Pick<Parts, 'caches'>,
+  resource: Resource,
+  namespace: string | undefined,
+): string | undefined {
+  const isQuota =
+    resource.plural === resourceQuotas.plural && resource.group === resourceQuotas.group;
+  return isQuota ? prefixIn(caches.for(resource), namespace) : undefined;
 }
 
 interface WithoutQuotas extends Guard {

@@ -5,13 +5,14 @@ import type { LocalClient } from '../../object/local-client.js';
 import { formatQuantity } from '../../object/quantity.js';
 import type { Resource } from '../../kinds/resource.js';
 import { child } from '../../kinds/rules/fields.js';
+import { quotaLine } from '../../admission/quota/ledger.js';
 import type { Amounts } from '../../admission/quota/measures.js';
 import { quotaOf, type Quota } from '../../admission/quota/quota.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import { namespaceOf, type StoredEntry } from '../../storage/cache/entry.js';
 import { inform } from '../../storage/informer.js';
 import type { ControllerContext } from '../controller.js';
-import { controllerClient, unlessGone } from '../controller-client.js';
+import { controllerClient, ownClient, refOf, unlessGone } from '../controller-client.js';
 import { endWith } from '../leadership.js';
 import { WorkQueue } from '../work-queue.js';
 import { usageIn } from './namespace-usage.js';
@@ -28,8 +29,8 @@ export async function startResourceQuotas(context: ControllerContext): Promise<v
 const restMinMs = 1_000;
 /** Times what the last look took. */
 const restShare = 50;
-/** Writes of others that may be faster, before it comes back later. */
-const triesMax = 20;
+/** Writes of others that may be faster than a count, before they are stopped. */
+const triesMax = 10;
 
 class QuotaController {
   private readonly context: ControllerContext;
@@ -103,20 +104,42 @@ class QuotaController {
 
   /** Whatever changes the usage while it is counted changes the quota, too: then it is counted again. */
   private async settle(path: string): Promise<void> {
+    if (await this.count(path)) return;
+    const line = quotaLine(this.rest, this.quotas, namespaceOf(path)) ?? path;
+    // Who writes in a crowd waits meanwhile.
+    const isSettled = await this.rest.objects.inTurn(async (turn) => {
+      await turn.take(line);
+      for (let tries = 0; tries < triesMax; tries++) if (await this.count(path)) return true;
+      return false;
+    });
+    if (!isSettled) await this.enforce(path);
+  }
+
+  /** False: others were faster, and its limits are not in force yet. */
+  private async count(path: string): Promise<boolean> {
     const { clock } = this.context;
     const namespace = namespaceOf(path);
-    for (let tries = 0; tries < triesMax; tries++) {
-      const entry = await cacheOf(this.rest, this.quotas).get(path, { type: 'fresh' });
-      if (entry === undefined) return;
-      const quota = quotaOf(entry);
-      const fromMs = clock.now();
-      const { used, untilMs } = await usageIn(this.rest, namespace, quota);
-      this.lastTookMs = clock.now() - fromMs;
-      if (untilMs < Infinity) this.lookLater(namespace, untilMs - fromMs + 1);
-      if (quota.isCounted && isSame(quota, used)) return;
-      if (await this.write(entry, used)) return;
-    }
-    throw new Error(`the usage of ${path} changes faster than it can be counted`);
+    const entry = await cacheOf(this.rest, this.quotas).get(path, { type: 'fresh' });
+    if (entry === undefined) return true;
+    const quota = quotaOf(entry);
+    const fromMs = clock.now();
+    const { used, untilMs } = await usageIn(this.rest, namespace, quota);
+    this.lastTookMs = clock.now() - fromMs;
+    if (untilMs < Infinity) this.lookLater(namespace, untilMs - fromMs + 1);
+    if (quota.isCounted && isSame(quota, used)) return true;
+    // Of one that was counted before, the write that was faster brings the next look.
+    return (await this.write(entry, used)) || quota.isCounted;
+  }
+
+  /**
+   * Nobody escapes a quota by writing faster than it is counted: its limits come first, and what is not counted yet is
+   * refused. The change brings the next count. The controller's role may not patch.
+   */
+  private async enforce(path: string): Promise<void> {
+    const ref = refOf(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
+    const status = ownClient(this.rest, quotaControllerName).subresource(ref, 'status');
+    const limits = [{ op: 'copy', from: '/spec/hard', path: '/status/hard' }];
+    await unlessGone(status.patch(limits, { type: 'json' }));
   }
 
   /** False: the quota is another by now. */

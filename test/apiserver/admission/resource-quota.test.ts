@@ -1,4 +1,5 @@
 // Quotas let pass what they say and nothing more, however many come at once, and give back what is no longer used.
+import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
@@ -73,6 +74,32 @@ describe('a quota', () => {
     });
     await Promise.all([limit({ pods: '50', 'count/pods': '50' }), ...coming]);
     expect(await used()).toEqual({ pods: '13', 'count/pods': '13' });
+  });
+
+  it.each([1, 32])('comes and is lowered while %d write without a pause', async (writers) => {
+    const client = cluster.client();
+    const secret = (name: string) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name } });
+    // A count takes longer than a write.
+    await Promise.all(Array.from({ length: 300 }, (_, at) => client.create(secret(`old-${at}`))));
+    const end = new AbortController();
+    const busy = Array.from({ length: writers }, async (_, at) => {
+      while (!end.signal.aborted) {
+        const made = await client.create(secret(`s${at}`)).catch(() => undefined);
+        await (made === undefined ? setImmediate() : client.delete(made));
+      }
+    });
+    try {
+      await limit({ secrets: '1000' });
+      await client.patch(quota, { spec: { hard: { secrets: '300' } } });
+      await cluster.until<KubeObject>(quota, ({ status }) =>
+        JSON.stringify(status).includes('"hard":{"secrets":"300"}'),
+      );
+      await expect(client.create(secret('late'))).rejects.toThrow('exceeded quota');
+    } finally {
+      end.abort();
+      await Promise.all(busy);
+    }
+    expect(await used()).toEqual({ secrets: '300' });
   });
 
   it('counts anew when its limits change', async () => {
