@@ -6,6 +6,8 @@ import type { AccountTokens } from '../access/service-accounts/account-tokens.js
 import type { Rbac } from '../access/rbac/rbac.js';
 import { customResourceDefinition } from '../custom/definition-strategy.js';
 import type { Config } from '../flags/config.js';
+import type { AuditLog } from '../http/audit/audit-log.js';
+import { auditLocalWrites } from '../http/audit/local-writes.js';
 import { builtInResources } from '../kinds/built-in.js';
 import { Catalog } from '../kinds/catalog.js';
 import { builtInKinds } from '../kinds/kinds.js';
@@ -33,13 +35,14 @@ export interface Access {
   readonly authorizer: Authorizer & RuleResolver;
   readonly rbac: Rbac;
   readonly signIn: SignIn;
+  readonly auditLog: AuditLog | undefined;
   readonly authorizationMetrics: () => readonly MetricFamily[];
 }
 
 export function createApi(
   config: Config,
   ground: Ground,
-  { authenticator, accountTokens, authorizer, rbac }: Access,
+  { authenticator, accountTokens, authorizer, rbac, auditLog }: Access,
 ): RestDeps {
   const { store: raw, encrypted, clock, random, trace, lifetime, obstacles, timeline } = ground;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
@@ -82,6 +85,7 @@ export function createApi(
     clock,
     random,
     newUid: randomUUID,
+    witness: auditLog && auditLocalWrites(auditLog, clock),
   };
   return rest;
 }

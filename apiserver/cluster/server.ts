@@ -30,6 +30,7 @@ import { chosenControllers } from './chosen-controllers.js';
 import { StartingPoint } from './contents/reset.js';
 import type { Ground, Surroundings } from './ground.js';
 import { Lifetime } from './lifetime.js';
+import { openAuditLog } from './serving/audit-file.js';
 import {
   openConsole,
   recordedOf,
@@ -134,7 +135,12 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
     ...{ ...ground, signal: lifetime.signal },
   });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;
-  const access = { authenticator, accountTokens, authorizer, rbac, signIn, authorizationMetrics };
+  const auditLog = await openAuditLog(config, ground);
+  if (auditLog) lifetime.closesLater(() => auditLog.close());
+  const access = {
+    ...{ authenticator, accountTokens, signIn },
+    ...{ authorizer, rbac, authorizationMetrics, auditLog },
+  };
   const deps = createApi(config, ground, access);
   bootstrapTokens.open(findIn(deps));
   const trust = await prepare(config, ground, deps, pki, controllers);

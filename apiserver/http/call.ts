@@ -58,6 +58,8 @@ export interface AuditNotes {
   sent(value: Json): void;
   /** `object`: finished JSON. */
   answered(object: Uint8Array): void;
+  /** `head`: all of the list but its items. */
+  answeredList(head: object, items: readonly { readonly bytes: Uint8Array }[]): void;
   /** Instead of an object: of a refusal, or of most deletions. */
   answeredStatus(status: Status): void;
 }

@@ -7,6 +7,7 @@ import type { Rest, RestCall } from '../rest/rest-call.js';
 import type { UserInfo } from '../object/user-info.js';
 import { shareTurn } from '../storage/later-turn.js';
 import type { Tracer } from '../../store/index.js';
+import { noteReply } from './audit/reply.js';
 import { contentTypeOf, receiveBody } from './body.js';
 import { BodyForms, type Body } from './answers/body-forms.js';
 import type { Call, Reply } from './call.js';
@@ -81,8 +82,7 @@ export class ResourceRoutes {
     if (verb === 'watch') this.#countWatch(call, resource);
     const asked = { resource, verb, body, tellWarning: this.#tellWarning };
     const reply = await this.#rest.handle(new HttpRestCall(call, info, asked));
-    if (reply.type === 'object') call.record?.answered(reply.entry.bytes);
-    if (reply.type === 'status') call.record?.answeredStatus(reply.status);
+    if (call.record) noteReply(call.record, reply, asked);
     const subresource = info.subresource === '' ? undefined : info.subresource;
     return render(call, reply, { resource, subresource, media }, this.#parts);
   }

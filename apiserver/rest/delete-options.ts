@@ -101,7 +101,8 @@ async function fromBody(call: RestCall): Promise<RawOptions> {
       `${kind} cannot be handled as a DeleteOptions: decoded object cannot be converted to DeleteOptions`,
     );
   }
-  call.noteBody?.(value);
+  // As kube-apiserver writes them down: readers of the log tell them from the object by these very words.
+  call.noteBody?.({ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
   const preconditions = member(value, 'preconditions', isJsonObject, 'object');
   return {
     dryRun: member(value, 'dryRun', isStringArray, 'array') ?? [],

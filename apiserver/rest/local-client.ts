@@ -230,13 +230,14 @@ class Client implements LocalClient {
       subresource,
       selection: selectionOf(verb, fieldSelector, labelSelector),
     };
-    await demand(this.#rest.authorizer, {
-      user: this.#user,
-      verb,
-      resource: { group, version, plural, ...place },
-      path: '',
-    });
-    return this.#handler.handle(this.#call(verb, target, sent));
+    const { authorizer, witness } = this.#rest;
+    const about = { group, version, plural, ...place };
+    const work = async (call: RestCall): Promise<RestReply> => {
+      await demand(authorizer, { user: this.#user, verb, resource: about, path: '' });
+      return this.#handler.handle(call);
+    };
+    const call = this.#call(verb, target, sent);
+    return witness === undefined || reads.has(verb) ? work(call) : witness(call, work);
   }
 
   #call(verb: Verb, target: Target, sent: Sent): RestCall {
@@ -289,6 +290,8 @@ async function readOf<T>({ bytes }: ReplyEntry): Promise<T> {
 /** Promises of other libraries and of other realms are no `Promise` here. */
 const isAwaited = (value: unknown): value is PromiseLike<unknown> =>
   typeof value === 'object' && value !== null && 'then' in value;
+
+const reads: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
 
 /** Over HTTPS the path without a name is another one. */
 const ofOne: ReadonlySet<Verb> = new Set(['get', 'update', 'patch', 'delete']);

@@ -21,7 +21,7 @@ import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache.js';
 import { prefixEnd, type Clock, type KeyValueStore } from '../../store/index.js';
 import type { ConvertByWebhook } from '../webhooks/conversion-review.js';
 import type { WriteParameters } from './query-options.js';
-import { sizeOf, type RestCall } from './rest-call.js';
+import { sizeOf, type RestCall, type RestReply } from './rest-call.js';
 import { Turns } from './turns.js';
 
 export interface RestDeps {
@@ -53,7 +53,15 @@ export interface RestDeps {
   readonly random: () => number;
   /** A fresh UUID. */
   readonly newUid: () => string;
+  /** Of the writes of callers in this process; undefined: nobody writes them down. */
+  readonly witness?: Witness | undefined;
 }
+
+/** Has `work` done, for this call or for one that tells more. */
+export type Witness = (
+  call: RestCall,
+  work: (call: RestCall) => Promise<RestReply>,
+) => Promise<RestReply>;
 
 /** One write, as the steps of create, update and patch pass it on. */
 export interface WriteCall {

@@ -11,7 +11,6 @@ import type { Access } from '../api.js';
 import type { Ground } from '../ground.js';
 import { openPastApi } from '../past/past-api.js';
 import { Past } from '../past/past.js';
-import { openAuditLog } from './audit-file.js';
 import { openFairness } from './fairness.js';
 import { createHandler, createRoutes, type HandlerParts } from './handler.js';
 import { healthChecks, ServerState } from './health-checks.js';
@@ -35,8 +34,6 @@ export async function serveApi(
   pki: Pki,
 ): Promise<ServedApi> {
   const { clock, credentials, lifetime } = ground;
-  const auditLog = await openAuditLog(config, ground);
-  if (auditLog) lifetime.closesLater(() => auditLog.close());
   const state = new ServerState();
   const metrics = new RequestMetrics();
   const ip = isUnspecified(config.bindAddress) ? '127.0.0.1' : config.bindAddress;
@@ -51,7 +48,6 @@ export async function serveApi(
     config,
     deps,
     rest: new RestHandler(deps),
-    auditLog,
     metrics,
     fairness: openFairness(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufAnswers(),

@@ -12,6 +12,8 @@ export class AuditLog {
   readonly policy: AuditPolicy;
   dropped = 0;
   readonly #sink: Writable;
+  #stampedMs = 0;
+  #stampedInIt = 0;
 
   constructor(sink: Writable, policy: AuditPolicy) {
     this.#sink = sink;
@@ -25,6 +27,15 @@ export class AuditLog {
   /** Characters of objects that a line may hold now. */
   get room(): number {
     return this.#sink.writableLength > busyBytes ? shortLength : Infinity;
+  }
+
+  /** Readers put lines in order by it, and the clock knows milliseconds only: the microseconds count the lines of one. */
+  stamp(nowMs: number): string {
+    const ms = Math.floor(nowMs);
+    this.#stampedInIt = ms === this.#stampedMs ? Math.min(this.#stampedInIt + 1, 999) : 0;
+    this.#stampedMs = ms;
+    const micros = String(this.#stampedInIt).padStart(3, '0');
+    return new Date(ms).toISOString().replace('Z', `${micros}Z`);
   }
 
   write(line: string): void {

@@ -3,11 +3,14 @@ import type { Status } from '../../object/api-error.js';
 import { stringifyJson } from '../../object/json.js';
 import { isJsonObject, type Json } from '../../object/kube-object.js';
 import { metadataText, textWithoutManagedFields } from '../../object/metadata-span.js';
+import { formatMicroTime } from '../../object/time.js';
 import { unauthenticatedGroup, type UserInfo } from '../../object/user-info.js';
 import type { AuditNotes, Call } from '../call.js';
+import type { HttpRequest } from '../exchange.js';
 import type { RequestInfo } from '../stages/request-info.js';
+import type { AuditLog } from './audit-log.js';
 import type { Auditing, AuditStage } from './policy.js';
-import { sourceIps } from './source-ips.js';
+import { sourceIps, type Source } from './source-ips.js';
 
 /**
  * More than a body or a stored object may have, and two of them fit what a busy log has left (audit-log.ts). The
@@ -18,6 +21,19 @@ const bodyBytesMax = 3.5 * 1024 * 1024;
 const textLengthMax = 1024;
 const truncated = 'audit.k8s.io/truncated';
 
+/** Of a request, whether it came over a socket or not. */
+export type Audited = Pick<
+  Call,
+  | 'auditId'
+  | 'user'
+  | 'impersonator'
+  | 'userAgent'
+  | 'isAllowed'
+  | 'code'
+  | 'receivedAtMs'
+  | 'clock'
+> & { readonly request: Source & Pick<HttpRequest, 'url'> };
+
 export class AuditRecord implements AuditNotes {
   readonly auditing: Auditing;
   readonly #annotations: Record<string, string> = {};
@@ -26,6 +42,7 @@ export class AuditRecord implements AuditNotes {
   #status: Status | undefined;
   #answer: Uint8Array | undefined;
   #sentVersion: string | undefined;
+  #sentName: string | undefined;
   readonly #info: RequestInfo;
 
   /** `info`: what the request is about. */
@@ -42,17 +59,33 @@ export class AuditRecord implements AuditNotes {
   /** As the server understands it: blanks, YAML and fields that there are not hide nothing from who reads the log. */
   sent(value: Json): void {
     const { level, omitsManagedFields } = this.auditing;
-    this.#sentVersion ??= versionOf(value);
+    this.#sentVersion ??= ofMetadata(value, 'resourceVersion');
+    this.#sentName ??= ofMetadata(value, 'name');
     if (level !== 'Request' && level !== 'RequestResponse') return;
     const text = stringifyJson(omitsManagedFields ? withoutManagedFields(value) : value);
     if (this.#fits(Buffer.byteLength(text))) this.#requestObject ??= text;
   }
 
   answered(object: Uint8Array): void {
-    const { level, omitsManagedFields } = this.auditing;
     this.#answer = object;
-    if (level !== 'RequestResponse' || !this.#fits(object.length)) return;
-    this.#responseObject = omitsManagedFields
+    if (this.auditing.level === 'RequestResponse' && this.#fits(object.length))
+      this.#responseObject = this.#textOf(object);
+  }
+
+  answeredList(head: object, items: readonly { readonly bytes: Uint8Array }[]): void {
+    if (this.auditing.level !== 'RequestResponse') return;
+    const texts: string[] = [];
+    let size = 0;
+    for (const { bytes } of items) {
+      size += bytes.length + 1;
+      if (!this.#fits(size)) return;
+      texts.push(this.#textOf(bytes));
+    }
+    this.#responseObject = `${JSON.stringify(head).slice(0, -1)},"items":[${texts.join()}]}`;
+  }
+
+  #textOf(object: Uint8Array): string {
+    return this.auditing.omitsManagedFields
       ? textWithoutManagedFields(object)
       : Buffer.from(object).toString();
   }
@@ -67,13 +100,15 @@ export class AuditRecord implements AuditNotes {
     return bytes <= bodyBytesMax;
   }
 
-  /** `room`: characters of objects that it may hold. */
-  line(call: Call, stage: AuditStage, room = Infinity): string {
+  line(call: Audited, stage: AuditStage, log: AuditLog): string {
     const objects = stage === 'RequestReceived' ? '' : this.#objects();
     const isPadded = isLongForNothing(call);
-    const isCut = objects.length > (isPadded ? textLengthMax : room);
+    const isCut = objects.length > (isPadded ? textLengthMax : log.room);
     if (isCut) this.annotate(truncated, 'true');
-    const event = JSON.stringify(this.#eventOf(call, stage), isPadded ? withoutPadding : undefined);
+    const event = JSON.stringify(
+      this.#eventOf(call, stage, log),
+      isPadded ? withoutPadding : undefined,
+    );
     return `${event.slice(0, -1)}${isCut ? '' : objects}}\n`;
   }
 
@@ -85,7 +120,7 @@ export class AuditRecord implements AuditNotes {
     ].join('');
   }
 
-  #eventOf(call: Call, stage: AuditStage): object {
+  #eventOf(call: Audited, stage: AuditStage, log: AuditLog): object {
     const sender = call.impersonator ?? call.user;
     const isAnswered = stage !== 'RequestReceived';
     // Inside an event a Status does not say what it is.
@@ -105,8 +140,8 @@ export class AuditRecord implements AuditNotes {
       userAgent: shortened(call.userAgent),
       ...objectRefOf(this.#info, call.isAllowed ? this.#written(this.#info) : {}),
       ...(isAnswered && { responseStatus: { metadata: {}, ...status, code: call.code } }),
-      requestReceivedTimestamp: microTime(call.receivedAtMs),
-      stageTimestamp: microTime(call.clock.now()),
+      requestReceivedTimestamp: formatMicroTime(Math.floor(call.receivedAtMs)),
+      stageTimestamp: log.stamp(call.clock.now()),
       ...(isAnswered &&
         Object.keys(this.#annotations).length > 0 && { annotations: this.#annotations }),
     };
@@ -118,7 +153,7 @@ export class AuditRecord implements AuditNotes {
     if (info.type === 'path' || info.subresource !== '' || !writes) return {};
     const resourceVersion = this.#sentVersion ?? '';
     if (this.#answer === undefined)
-      return { name: this.#status?.details?.name ?? '', resourceVersion };
+      return { name: this.#status?.details?.name ?? this.#sentName, resourceVersion };
     const { name, uid } = JSON.parse(metadataText(this.#answer)) as Written; // as: what every object's metadata has
     return { name, uid, resourceVersion };
   }
@@ -131,10 +166,11 @@ interface Written {
   readonly resourceVersion?: string;
 }
 
-function versionOf(value: Json): string | undefined {
+/** Nobody has checked it yet. */
+function ofMetadata(value: Json, member: string): string | undefined {
   const metadata = isJsonObject(value) ? value['metadata'] : undefined;
-  const version = isJsonObject(metadata) ? metadata['resourceVersion'] : undefined;
-  return typeof version === 'string' ? version : undefined;
+  const text = isJsonObject(metadata) ? metadata[member] : undefined;
+  return typeof text === 'string' ? shortened(text) : undefined;
 }
 
 /** What is sent may be a patch or options, too, without metadata. */
@@ -144,7 +180,7 @@ function withoutManagedFields(value: Json): Json {
 }
 
 /** What is asked for stands in several texts, and Node takes 60 KB of it. Until somebody may do it, it does not matter how it ends. */
-const isLongForNothing = ({ request, isAllowed, user }: Call): boolean =>
+const isLongForNothing = ({ request, isAllowed, user }: Audited): boolean =>
   (request.url ?? '').length > textLengthMax &&
   (!isAllowed || user.groups.includes(unauthenticatedGroup));
 
@@ -182,6 +218,3 @@ function objectRefOf(info: RequestInfo, written: Written): object {
   const objectRef = Object.fromEntries(filled.filter(([, value]) => value !== ''));
   return { objectRef: { ...objectRef, apiVersion: version } };
 }
-
-/** RFC 3339 with microseconds. */
-const microTime = (ms: number): string => new Date(ms).toISOString().replace('Z', '000Z');

@@ -3,10 +3,11 @@
 import { isIP } from 'node:net';
 import type { HttpRequest } from '../exchange.js';
 
-export function sourceIps({
-  headers,
-  socket,
-}: Pick<HttpRequest, 'headers' | 'socket'>): readonly string[] {
+export interface Source extends Pick<HttpRequest, 'headers'> {
+  readonly socket: Pick<HttpRequest['socket'], 'remoteAddress'>;
+}
+
+export function sourceIps({ headers, socket }: Source): readonly string[] {
   const ips = ipsIn(headers['x-forwarded-for']);
   const [real] = ipsIn(headers['x-real-ip']);
   if (real !== undefined && !ips.includes(real)) ips.push(real);

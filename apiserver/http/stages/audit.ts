@@ -41,7 +41,7 @@ function noteRefused(log: AuditLog, call: Call): void {
   const record = new AuditRecord(auditing, info);
   call.record = record;
   call.onAnswer(() => {
-    log.write(record.line(call, 'ResponseStarted'));
+    log.write(record.line(call, 'ResponseStarted', log));
   });
 }
 
@@ -54,7 +54,7 @@ function begin(log: AuditLog, call: Call): void {
   for (const [key, value] of Object.entries(call.tokenNotes?.annotations ?? {}))
     record.annotate(key, value);
   const write = (stage: AuditStage): void => {
-    if (!auditing.omitted.includes(stage)) log.write(record.line(call, stage, log.room));
+    if (!auditing.omitted.includes(stage)) log.write(record.line(call, stage, log));
   };
   write('RequestReceived');
   // Who leaves at once does not hide what became of his request.

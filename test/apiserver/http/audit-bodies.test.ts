@@ -75,6 +75,10 @@ it('patches and options are written down without managed fields, and work', () =
     { metadata: {}, data: { word: 'other' } },
     padded,
     JSON.parse(jsonPatch),
-    { propagationPolicy: 'Background' },
+    {
+      kind: 'DeleteOptions',
+      apiVersion: 'meta.k8s.io/__internal',
+      propagationPolicy: 'Background',
+    },
   ]);
 });

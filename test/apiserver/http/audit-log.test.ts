@@ -5,6 +5,7 @@ import { Writable } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { expect, it } from '@jest/globals';
 import { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
+import { auditPolicyOf, defaultPolicy } from '../../../apiserver/http/audit/policy.js';
 import { Call } from '../../../apiserver/http/call.js';
 import { audit } from '../../../apiserver/http/stages/audit.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
@@ -45,4 +46,14 @@ it('long objects are left out before anything else is, and short ones stay', asy
   expect(events.at(-2)).not.toHaveProperty('responseObject');
   expect(events.at(-2)?.annotations).toEqual({ 'audit.k8s.io/truncated': 'true' });
   expect(events.at(-1)?.responseObject).toEqual({ data: 'short' });
+});
+
+it('lines of one millisecond have times in their order', () => {
+  const log = new AuditLog(new Writable(), auditPolicyOf(defaultPolicy));
+  expect([5, 5, 5, 6].map((ms) => log.stamp(ms).slice(-8))).toEqual([
+    '.005000Z',
+    '.005001Z',
+    '.005002Z',
+    '.006000Z',
+  ]);
 });
