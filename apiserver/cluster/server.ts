@@ -123,6 +123,7 @@ export async function startServer(
 
 async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   const { lifetime, credentials } = ground;
+  const { signal } = lifetime;
   const controllers = chosenControllers(config.controllers);
   const pki = await openOwnPki(config);
   const accountTokens = new AccountTokens(config.accountTokens, ground.clock);
@@ -131,9 +132,7 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   const signIn = await openSignIn(config, ground);
   const proxy = frontProxyOf(config, credentials, pki);
   const authenticator = new Authenticator(tokens, accountTokens, proxy, signIn.judges);
-  const authorizers = await openAuthorizers(config.authorization, {
-    ...{ ...ground, signal: lifetime.signal },
-  });
+  const authorizers = await openAuthorizers(config.authorization, { ...ground, signal });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;
   const auditLog = await openAuditLog(config, ground);
   if (auditLog) lifetime.closesLater(() => auditLog.close());
@@ -144,7 +143,7 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   const deps = createApi(config, ground, access);
   bootstrapTokens.open(findIn(deps));
   const trust = await prepare(config, ground, deps, pki, controllers);
-  authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal: lifetime.signal });
+  authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
   const served = await serveApi(config, ground, deps, access, pki);
   const { url, state, metrics } = served;
   const kubeconfigPath = await placeOfKubeconfig(config, url);

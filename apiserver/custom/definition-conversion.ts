@@ -7,6 +7,7 @@ import {
   type FieldError,
 } from '../object/field-error.js';
 import type { Json, JsonObject } from '../object/kube-object.js';
+import { isReadableUrl } from '../object/webhook-url.js';
 import { isDns1035Label } from '../object/names.js';
 import { repeats } from '../object/repeats.js';
 import { child, isSet, optionalInteger, text, texts } from '../kinds/rules/fields.js';
@@ -53,7 +54,7 @@ function checkClient(client: JsonObject, path: string, errors: FieldError[]): vo
 
 function checkUrl(value: string, field: string, errors: FieldError[]): void {
   const form = 'desired format: https://host[/path]';
-  if (!URL.canParse(value)) {
+  if (!isReadableUrl(value)) {
     errors.push(
       required(field, `url must be a valid URL: parse ${JSON.stringify(value)}; ${form}`),
     );

@@ -1,5 +1,6 @@
 // What data cannot say about CustomResourceDefinitions: names the server completes, what each update keeps, the
 // finalizer that holds a definition until its instances are gone. Checks are in definition-checks.ts.
+import { isRequestUri } from '../cel/library/url-parts.js';
 import { invalid, required, type FieldError } from '../object/field-error.js';
 import { cloneJson } from '../object/json.js';
 import type { KubeObject } from '../object/kube-object.js';
@@ -167,4 +168,4 @@ function approvalErrors(object: KubeObject, old: KubeObject | undefined): FieldE
 }
 
 const isAbsoluteUrl = (value: string): boolean =>
-  /^[a-z][a-z0-9+.-]*:\/\/[^/]/i.test(value) && URL.canParse(value);
+  /^[a-z][a-z0-9+.-]*:\/\/[^/]/i.test(value) && isRequestUri(value);

@@ -30,7 +30,7 @@ const known = (field: RegExp, message?: RegExp): Ratchet => ({
 const everywhere: readonly Ratchet[] = [
   known(/\.matchExpressions\[\d+\]\.values\[\d+\]$/),
   known(/\.topologySpreadConstraints\[\d+\]\.labelSelector\b/),
-  known(/\.resources\.\w+\[hugepages-[^\]]*\]$/, /is not positive integer multiple of/),
+  known(/\.resources\.\w+\[hugepages-[^[\]]*\]$/, /is not positive integer multiple of/),
   known(/\.seLinuxChangePolicy$/),
   known(/\.initContainers\[\d+\]\.resizePolicy\[\d+\]\.restartPolicy$/),
   known(/\.volumeDevices$/, /when `hostUsers` is false/),

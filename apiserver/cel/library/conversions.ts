@@ -58,7 +58,7 @@ const doubleOfText = (text: string): Result => {
   const special = /^([+-]?)(?:inf|infinity)$/i.exec(text);
   if (special) return special[1] === '-' ? -Infinity : Infinity;
   if (/^nan$/i.test(text)) return NaN;
-  return /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(text)
+  return /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/.test(text)
     ? Number(text)
     : conversionError('double');
 };

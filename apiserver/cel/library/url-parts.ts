@@ -20,6 +20,9 @@ export function readUrl(text: string): UrlParts | Problem {
   return typeof parts === 'string' ? `parse ${JSON.stringify(text)}: ${parts}` : parts;
 }
 
+/** By the first of the two readings alone. */
+export const isRequestUri = (text: string): boolean => typeof partsOf(text, true) !== 'string';
+
 const control = /[\0-\x1f\x7f]/;
 const shape = /^(?:([a-z][a-z0-9+.-]*):)?([^?]*)\??([^]*)$/i;
 

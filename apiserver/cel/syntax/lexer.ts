@@ -39,17 +39,22 @@ function stringPattern(raw: string, plain: string): RegExp {
 
 const blank = /(?:[\t\n\f\r ]+|\/\/[^\n]*)+/y;
 
+/** With a third quote behind it: the beginning of a text whose end was looked for in all the rest. No expression has that. */
+const emptyText = /^[bBrR]*(?:""|'')$/;
+const unclosedMax = 3;
+
 export function tokensOf(source: Source, mistakes: Mistake[]): readonly Token[] {
   const { text, points } = source;
   const tokens: Token[] = [];
   const isAscii = points.length === text.length;
   let index = 0;
   let at = 0;
+  let unclosed = 0;
   const advance = (part: string): void => {
     index += part.length;
     at += isAscii ? part.length : Array.from(part).length;
   };
-  while (index < text.length) {
+  while (index < text.length && unclosed < unclosedMax) {
     blank.lastIndex = index;
     const skipped = blank.exec(text)?.[0];
     if (skipped !== undefined) {
@@ -64,6 +69,7 @@ export function tokensOf(source: Source, mistakes: Mistake[]): readonly Token[] 
     } else {
       tokens.push(token);
       advance(token.text);
+      if (emptyText.test(token.text) && text[index] === text[index - 1]) unclosed++;
     }
   }
   tokens.push({ type: 'end', text: '<EOF>', at });

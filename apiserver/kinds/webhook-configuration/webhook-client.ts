@@ -1,5 +1,6 @@
 // Where a webhook is called: either an https URL or a Service of the cluster, never both. Part of
 // webhook-configuration.ts.
+import { isReadableUrl } from '../../object/webhook-url.js';
 import { type Fact, facts, given, inTurn, optional, required } from '../rules/facts.js';
 import { isSet } from '../rules/fields.js';
 import { between, textThat } from '../rules/values.js';
@@ -7,7 +8,7 @@ import { between, textThat } from '../rules/values.js';
 const url: Fact = (value, at) => {
   const given = typeof value === 'string' ? value : '';
   const form = '; desired format: https://host[/path]';
-  if (!URL.canParse(given)) {
+  if (!isReadableUrl(given)) {
     at.required('', `url must be a valid URL: ${given}${form}`);
     return;
   }

@@ -1,5 +1,6 @@
 // String formats that custom resources' schemas may ask for; a format that is not here is not checked, as upstream.
 // Source of the list: kube-openapi's strfmt and apiextensions' supported formats.
+import { isRequestUri } from '../../cel/library/url-parts.js';
 import { parseCidr, parseIp } from '../../object/addresses.js';
 import { isDns1123Label, isDns1123Subdomain } from '../../object/names.js';
 import { parseTime } from '../../object/time.js';
@@ -58,11 +59,6 @@ function creditCard(text: string): boolean {
   return sum % 10 === 0;
 }
 
-function uri(text: string): boolean {
-  if (/^\/[^\s]*$/.test(text)) return true;
-  return URL.canParse(text);
-}
-
 const hostname: Check = (text) =>
   text.length <= 255 &&
   /^[a-zA-Z0-9_]([a-zA-Z0-9_-]{0,62})(\.[a-zA-Z0-9_]([a-zA-Z0-9_-]{0,62}))*\.?$/.test(text);
@@ -97,7 +93,7 @@ const formats: Readonly<Record<string, Check>> = {
     /^rgb\(\s*(\d|[1-9]\d|1\d\d|2[0-4]\d|25[0-5])\s*,\s*(\d|[1-9]\d|1\d\d|2[0-4]\d|25[0-5])\s*,\s*(\d|[1-9]\d|1\d\d|2[0-4]\d|25[0-5])\s*\)$/,
   ),
   ssn: shape(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/),
-  uri,
+  uri: isRequestUri,
   uuid: uuid('[0-9a-f]'),
   uuid3: uuid('3'),
   uuid4: uuid('4', '[89ab]'),

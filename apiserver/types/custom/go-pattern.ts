@@ -151,7 +151,10 @@ function follow(
   if (from === null) return null;
   const { UNANCHORED } = loadPackage().RE2Set;
   steps.left -= stepsOfPlace * (1 + from.nfaStates.length);
+  const { memBudget } = automaton;
   const next = automaton.step(from, characterClass, rune, UNANCHORED);
+  // A new state has a table of all classes, and a pattern may have thousands.
+  if (next === null || automaton.memBudget !== memBudget) steps.left -= automaton.numClasses;
   if (next !== null) return next;
   const kept = automaton.resetCache(from);
   return kept === null ? null : automaton.step(kept, characterClass, rune, UNANCHORED);

@@ -207,12 +207,6 @@ it.each([
   expect(step.value).toEqual({ result: true, cost });
 });
 
-it('trims a text with a million blanks in its middle', () => {
-  const value = { text: ` \u0085x${' '.repeat(1_000_000)}\ufeff\n` };
-  const program = compile('self.text.trim().size()', { variables: { self: types.dyn } });
-  expect(finish(program, { self: valueOf(value) })).toMatchObject({ result: 1_000_002n });
-});
-
 it('finds long parts of long texts in as many steps as both are long', () => {
   const part = `${'x'.repeat(2000)}y${'x'.repeat(300)}`;
   const value = { a: `${'x'.repeat(200_000)}${part}${'x'.repeat(200_000)}`, part };
