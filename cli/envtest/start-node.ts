@@ -15,9 +15,12 @@ const isOnlyTheSystems = [
   `[ "\${NODE_OPTIONS#*-ca}" = "$NODE_OPTIONS" ]`,
 ].join(' &&\n  ');
 
+/** Nearly all that a start makes stays: in the room that V8 begins with it is collected a dozen times, for 100 ms. */
+const roomForStart = '--min-semi-space-size=16';
+
 /** The script's own arguments follow `words`. */
 export function startNode(words: readonly string[]): string {
-  const node = shellWord(process.execPath);
+  const node = `${shellWord(process.execPath)} ${roomForStart}`;
   const rest = `${words.map(shellWord).join(' ')} "$@"`;
   return `if ${isOnlyTheSystems}; then
   unset NODE_EXTRA_CA_CERTS

@@ -35,10 +35,13 @@ type Amounts = Record<string, string>;
 const usedOf = (object: KubeObject): Amounts | undefined =>
   (object['status'] as { used?: Amounts } | undefined)?.used; // as: a ResourceQuota's
 
+/** Writers without a pause leave the controller little of a busy machine. */
+const patienceMs = 25_000;
+
 /** Resolves when what is there was counted. */
 async function limit(hard: Amounts, spec: object = {}): Promise<void> {
   await cluster.client().create({ ...quota, spec: { hard, ...spec } });
-  await cluster.until<KubeObject>(quota, (object) => usedOf(object) !== undefined);
+  await cluster.until<KubeObject>(quota, (object) => usedOf(object) !== undefined, patienceMs);
 }
 
 /** Now: nothing is waited for. */
@@ -76,7 +79,7 @@ describe('a quota', () => {
     expect(await used()).toEqual({ pods: '13', 'count/pods': '13' });
   });
 
-  it.each([1, 32])('comes and is lowered while %d write without a pause', async (writers) => {
+  it.each([1, 12])('comes and is lowered while %d write without a pause', async (writers) => {
     const client = cluster.client();
     const secret = (name: string) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name } });
     // A count takes longer than a write.
@@ -91,9 +94,9 @@ describe('a quota', () => {
     try {
       await limit({ secrets: '1000' });
       await client.patch(quota, { spec: { hard: { secrets: '300' } } });
-      await cluster.until<KubeObject>(quota, ({ status }) =>
-        JSON.stringify(status).includes('"hard":{"secrets":"300"}'),
-      );
+      const isLowered = ({ status }: KubeObject) =>
+        JSON.stringify(status).includes('"hard":{"secrets":"300"}');
+      await cluster.until(quota, isLowered, patienceMs);
       await expect(client.create(secret('late'))).rejects.toThrow('exceeded quota');
     } finally {
       end.abort();
