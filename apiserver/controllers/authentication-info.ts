@@ -1,5 +1,6 @@
 // The ConfigMap kube-system/extension-apiserver-authentication: what another API server of the cluster needs to know its users: the
-// authorities of client certificates, and which proxies are believed. Each server adds what it knows, and what has run out goes.
+// authorities of client certificates, and which proxies are believed. Each server adds what it knows, and what has run out
+// or was withdrawn goes.
 import { X509Certificate } from 'node:crypto';
 import { cacheOf } from '../rest/rest-deps.js';
 import { textMap } from '../kinds/rules/fields.js';
@@ -7,6 +8,7 @@ import { equalJson } from '../object/json.js';
 import type { KubeObject } from '../object/kube-object.js';
 import { pemBlocks } from '../object/pem.js';
 import type { Steps } from '../object/steps.js';
+import { authorityName } from '../pki/pki.js';
 import { inform } from '../storage/informer.js';
 import { inLaterTurns } from '../storage/later-turn.js';
 import type { ControllerContext } from './controller.js';
@@ -74,27 +76,30 @@ export function* combined(there: Data, own: Data, nowMs: number): Steps<Data> {
     const texts = [there[name] ?? [], own[name] ?? []].flat();
     if (texts.length > 0)
       data[name] = certificates.includes(name)
-        ? yield* certificatesOf(texts, nowMs)
+        ? yield* certificatesOf(texts, own[name] ?? '', nowMs)
         : listOf(texts.filter(({ length }) => length <= listLengthMax));
   }
   return data;
 }
 
-function* certificatesOf(texts: readonly string[], nowMs: number): Steps<string> {
+function* certificatesOf(texts: readonly string[], own: string, nowMs: number): Steps<string> {
   const found = new Set<string>();
   let looked = 0;
   for (const text of texts)
     for (const block of pemBlocks(text)) {
       if (++looked % certificatesPerStep === 0) yield;
       const pem = `${block.text}\n`;
-      if (!found.has(pem) && isInTime(pem, nowMs)) found.add(pem);
+      if (!found.has(pem) && isGood(pem, own, nowMs)) found.add(pem);
     }
   return [...found].join('');
 }
 
-function isInTime(pem: string, nowMs: number): boolean {
+/** Every server knows the authorities of all: one of that name which is not among its `own` was withdrawn. */
+function isGood(pem: string, own: string, nowMs: number): boolean {
   try {
-    return Date.parse(new X509Certificate(pem).validTo) > nowMs;
+    const { subject, validTo } = new X509Certificate(pem);
+    const isWithdrawn = subject === `CN=${authorityName}` && !own.includes(pem.trimEnd());
+    return !isWithdrawn && Date.parse(validTo) > nowMs;
   } catch {
     return false;
   }

@@ -9,6 +9,8 @@ import { anonymous, type UserInfo } from '../object/user-info.js';
 import type { Clock } from '../../store/index.js';
 import type { HttpRequest, HttpResponse } from './exchange.js';
 import type { Ticket } from './fairness/level.js';
+import type { ListPage } from '../storage/cache/watch-cache-types.js';
+import type { ListForm } from './answers/list-body.js';
 import { auditIdOf, declaredBytes, originForm } from './request-head.js';
 import type { RequestInfo } from './stages/request-info.js';
 
@@ -58,8 +60,7 @@ export interface AuditNotes {
   sent(value: Json): void;
   /** `object`: finished JSON. */
   answered(object: Uint8Array): void;
-  /** `head`: all of the list but its items. */
-  answeredList(head: object, items: readonly { readonly bytes: Uint8Array }[]): void;
+  answeredList(form: ListForm, page: ListPage): void;
   /** Instead of an object: of a refusal, or of most deletions. */
   answeredStatus(status: Status): void;
 }

@@ -37,7 +37,7 @@ const leafDays = 365;
 const renewBeforeMs = 30 * dayMs;
 /** Clocks of clients may run behind. */
 const backdateMs = 3600 * 1000;
-const authorityName = 'frontdesk-ca';
+export const authorityName = 'frontdesk-ca';
 export const adminName = 'kubernetes-admin';
 
 export async function openPki(request: PkiRequest): Promise<Pki> {

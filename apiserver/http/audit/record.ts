@@ -5,6 +5,8 @@ import { isJsonObject, type Json } from '../../object/kube-object.js';
 import { metadataText, textWithoutManagedFields } from '../../object/metadata-span.js';
 import { formatMicroTime } from '../../object/time.js';
 import { unauthenticatedGroup, type UserInfo } from '../../object/user-info.js';
+import type { ListPage } from '../../storage/cache/watch-cache-types.js';
+import type { ListForm } from '../answers/list-body.js';
 import type { AuditNotes, Call } from '../call.js';
 import type { HttpRequest } from '../exchange.js';
 import type { RequestInfo } from '../stages/request-info.js';
@@ -72,15 +74,16 @@ export class AuditRecord implements AuditNotes {
       this.#responseObject = this.#textOf(object);
   }
 
-  answeredList(head: object, items: readonly { readonly bytes: Uint8Array }[]): void {
+  answeredList({ kind, apiVersion, itemStart }: ListForm, { revision, entries }: ListPage): void {
     if (this.auditing.level !== 'RequestResponse') return;
     const texts: string[] = [];
     let size = 0;
-    for (const { bytes } of items) {
+    for (const { bytes } of entries) {
       size += bytes.length + 1;
       if (!this.#fits(size)) return;
-      texts.push(this.#textOf(bytes));
+      texts.push(`{${this.#textOf(bytes).slice(itemStart + 1)}`);
     }
+    const head = { kind, apiVersion, metadata: { resourceVersion: String(revision) } };
     this.#responseObject = `${JSON.stringify(head).slice(0, -1)},"items":[${texts.join()}]}`;
   }
 

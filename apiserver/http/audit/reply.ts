@@ -1,7 +1,6 @@
 // What the audit log is told of an answer. Of lists only those that a deletion of many gives: they alone say what has gone.
-import type { Resource } from '../../kinds/resource.js';
-import { apiVersionOf } from '../../object/kube-object.js';
 import type { RestCall, RestReply } from '../../rest/rest-call.js';
+import { listFormOf } from '../answers/list-body.js';
 import type { AuditNotes } from '../call.js';
 
 export function noteReply(
@@ -12,11 +11,5 @@ export function noteReply(
   if (reply.type === 'object') notes.answered(reply.entry.bytes);
   if (reply.type === 'status') notes.answeredStatus(reply.status);
   if (reply.type === 'list' && verb === 'deletecollection')
-    notes.answeredList(headOf(resource, reply.page.revision), reply.page.entries);
+    notes.answeredList(listFormOf(resource), reply.page);
 }
-
-const headOf = ({ group, version, listKind }: Resource, revision: number): object => ({
-  kind: listKind,
-  apiVersion: apiVersionOf(group, version),
-  metadata: { resourceVersion: String(revision) },
-});

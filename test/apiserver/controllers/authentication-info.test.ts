@@ -49,7 +49,10 @@ it('there are the authorities and the proxies that count, also when somebody has
   // Another server's stays as long as it is good.
   const other = createAuthority('other-ca', year(2020)).certificate;
   const old = createAuthority('old-ca', year(2000)).certificate;
-  await cluster.client().patch(ref, { data: { 'client-ca-file': other + old, odd: 'x' } });
+  const withdrawn = createAuthority('frontdesk-ca', year(2020)).certificate;
+  await cluster
+    .client()
+    .patch(ref, { data: { 'client-ca-file': other + old + withdrawn, odd: 'x' } });
   const second = await until(cluster, (data) => !('odd' in data));
   expect(second['client-ca-file']).toBe(other + (first['client-ca-file'] ?? ''));
   await cluster.client().delete(ref);

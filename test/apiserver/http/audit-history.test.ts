@@ -41,7 +41,9 @@ beforeAll(async () => {
 });
 
 it('a deletion of many says which have gone', () => {
-  expect(events.find(({ verb }) => verb === 'deletecollection')).toMatchObject({
+  const event = events.find(({ verb }) => verb === 'deletecollection');
+  expect(event).not.toHaveProperty('responseObject.items.0.kind');
+  expect(event).toMatchObject({
     requestURI: `${pods}?labelSelector=a%3Db`,
     responseObject: { kind: 'PodList', apiVersion: 'v1', items: [{ metadata: { name: 'owner' } }] },
   });
