@@ -135,7 +135,6 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   const authorizers = await openAuthorizers(config.authorization, { ...ground, signal });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;
   const auditLog = await openAuditLog(config, ground);
-  if (auditLog) lifetime.closesLater(() => auditLog.close());
   const access = {
     ...{ authenticator, accountTokens, signIn },
     ...{ authorizer, rbac, authorizationMetrics, auditLog },
@@ -153,7 +152,7 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   renewWhileRunning(config, { ...ground, pki, trust });
   const options = controllersOptions(config, ground, deps, served, { rootCa: trust, pki });
   await startControllers(options, ownControllers);
-  await serveEtcdClients(config, ground, pki, trust.authorities);
+  await serveEtcdClients(config, ground, pki, trust);
   void tellPowerless(config, ground, access.rbac);
   // Nothing a client asks for waits for the others.
   void startControllers(options, controllers);

@@ -3,11 +3,27 @@ import { createWriteStream } from 'node:fs';
 import type { Config } from '../../flags/config.js';
 import { AuditLog } from '../../http/audit/audit-log.js';
 import { auditPolicyOf, defaultPolicy, parseAuditPolicy } from '../../http/audit/policy.js';
+import { pause, systemClock } from '../../../store/index.js';
 import type { Ground } from '../ground.js';
 import { readNamed, unusable } from '../named-file.js';
+import { stayFor } from '../stay-for.js';
 import { RotatedFile } from './rotated-file.js';
 
-export async function openAuditLog(
+/** For the writes that controllers have begun: without a majority they would not end. */
+const lastLinesMaxMs = 300;
+
+/** It is closed with the server. */
+export async function openAuditLog(config: Config, ground: Ground): Promise<AuditLog | undefined> {
+  const log = await open(config, ground);
+  if (log === undefined) return undefined;
+  ground.lifetime.closesLater(async () => {
+    await stayFor(Promise.race([log.settled(), pause(systemClock, lastLinesMaxMs)]));
+    await log.close();
+  });
+  return log;
+}
+
+async function open(
   { audit: { path, policyFile, rotation } }: Config,
   { clock, log: tell }: Pick<Ground, 'clock' | 'log'>,
 ): Promise<AuditLog | undefined> {

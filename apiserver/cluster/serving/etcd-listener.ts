@@ -8,57 +8,90 @@ import type { Pki } from '../../pki/pki.js';
 import type { Ground } from '../ground.js';
 import { readListenerTls, type ListenerTls } from '../trust/listener-tls.js';
 import { administratorsOnly } from '../trust/tls-rules.js';
+import type { Trust } from '../trust/trust.js';
 
 /** As the listener of the Kubernetes API. */
 const graceMs = 300;
 
-/** `authorities`: PEM, of all servers that share the store. */
 export async function serveEtcdClients(
   { store: { clients, electionMs, requestBytesMax } }: Config,
-  { node, clock, random, log, lifetime }: Ground,
+  ground: Ground,
   pki: Pki,
-  authorities: readonly string[],
+  trust: Pick<Trust, 'authorities' | 'onChange'>,
 ): Promise<void> {
+  const { node, clock, random, log, lifetime } = ground;
   const { listenUrls, metricsUrls } = clients;
-  if (node === undefined || listenUrls.length + metricsUrls.length === 0) return;
+  const urls = [...listenUrls, ...metricsUrls];
+  if (node === undefined || urls.length === 0) return;
   const isOwn = clients.tls.auto && clients.tls.certificate === undefined;
   if (isOwn && clients.tls.trusted !== undefined) {
     throw new UsageError(
       "--auto-tls takes the server's own authority: leave --trusted-ca-file out",
     );
   }
-  const tls = isOwn
-    ? ownTls([...listenUrls, ...metricsUrls], pki, authorities)
-    : await readListenerTls({
-        whose: 'client',
-        files: clients.tls,
-        listenUrls: [...listenUrls, ...metricsUrls],
-        directory: undefined,
-      });
-  const server = await startEtcdApi(node, {
-    listenClientUrls: listenUrls,
-    listenMetricsUrls: metricsUrls,
-    ...(tls && { tls: tlsMaterial(tls) }),
-    electionMs,
-    requestBytesMax,
-    clock,
-    random,
-    report: (error) => {
-      log('request of an etcd client failed', {}, error);
-    },
-  });
+  const open = (tls: ListenerTls | undefined): Promise<Opened> =>
+    startEtcdApi(node, {
+      listenClientUrls: listenUrls,
+      listenMetricsUrls: metricsUrls,
+      ...(tls && { tls: tlsMaterial(tls) }),
+      electionMs,
+      requestBytesMax,
+      clock,
+      random,
+      report: (error) => {
+        log('request of an etcd client failed', {}, error);
+      },
+    });
+  if (isOwn && urls.some(isSecure)) return followTrust(open, ground, pki, trust);
+  const named = { files: clients.tls, listenUrls: urls, directory: undefined };
+  const server = await open(
+    isOwn ? undefined : await readListenerTls({ whose: 'client', ...named }),
+  );
   lifetime.closesLater(() => server.close(graceMs));
 }
 
-function ownTls(
-  urls: readonly string[],
-  { serving }: Pki,
-  authorities: readonly string[],
-): ListenerTls | undefined {
-  if (!urls.some(isSecure)) return undefined;
-  const rules = { refusal: administratorsOnly };
-  return { ...serving, trusted: authorities.join(''), requiresClientCert: true, rules };
+interface Opened {
+  close(graceMs: number): Promise<void>;
 }
+
+/**
+ * The port is opened anew when an authority is withdrawn, which ends the connections of its certificates, too: who is let
+ * in here could put it back. So it is when the server's own certificate is renewed.
+ */
+async function followTrust(
+  open: (tls: ListenerTls) => Promise<Opened>,
+  { log, lifetime }: Ground,
+  pki: Pki,
+  trust: Pick<Trust, 'authorities' | 'onChange'>,
+): Promise<void> {
+  let [serving, authorities] = [pki.serving, trust.authorities];
+  let opened: Promise<Opened | undefined> = open(ownTls(serving, authorities));
+  const stopFollowing = trust.onChange(() => {
+    if (serving === pki.serving && authorities.every((pem) => trust.authorities.includes(pem)))
+      return;
+    [serving, authorities] = [pki.serving, trust.authorities];
+    opened = opened
+      .then((server) => server?.close(graceMs))
+      .then(() => open(ownTls(serving, authorities)))
+      .catch((error: unknown) => {
+        log('etcd port was not opened again', {}, error);
+        return undefined;
+      });
+  });
+  lifetime.closesLater(async () => {
+    stopFollowing();
+    const server = await opened.catch(() => undefined);
+    await server?.close(graceMs);
+  });
+  await opened;
+}
+
+const ownTls = (serving: Pki['serving'], authorities: readonly string[]): ListenerTls => ({
+  ...serving,
+  trusted: authorities.join(''),
+  requiresClientCert: true,
+  rules: { refusal: administratorsOnly },
+});
 
 /** As the store's listeners take it. */
 export const tlsMaterial = (tls: ListenerTls): StoreListenerTls => ({

@@ -12,6 +12,7 @@ export class AuditLog {
   readonly policy: AuditPolicy;
   dropped = 0;
   readonly #sink: Writable;
+  readonly #open = new Set<Promise<unknown>>();
   #stampedMs = 0;
   #stampedInIt = 0;
 
@@ -41,6 +42,21 @@ export class AuditLog {
   write(line: string): void {
     if (this.#sink.destroyed || this.#sink.writableLength > queueBytesMax) this.dropped++;
     else this.#sink.write(line);
+  }
+
+  /** `work` ends with a line, and no listener waits for it when the server stops. */
+  async expect<T>(work: Promise<T>): Promise<T> {
+    this.#open.add(work);
+    try {
+      return await work;
+    } finally {
+      this.#open.delete(work);
+    }
+  }
+
+  /** When all that is expected now has come. */
+  settled(): Promise<unknown> {
+    return Promise.allSettled(this.#open);
   }
 
   close(): Promise<void> {

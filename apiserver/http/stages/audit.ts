@@ -68,7 +68,7 @@ function begin(log: AuditLog, call: Call): void {
 function aimOf(call: Call): RequestInfo {
   const { info, search } = call;
   if (info.type === 'path') return inspectedBy(call) ?? info;
-  if (info.name !== '' || !search.includes('fieldSelector=')) return info;
+  if (info.name !== '' || search === '') return info;
   return { ...info, name: nameSelected(info.verb, call.query.get('fieldSelector') ?? '') };
 }
 

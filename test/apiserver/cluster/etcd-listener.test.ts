@@ -1,7 +1,8 @@
 // etcd's API beside the Kubernetes one.
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { startCluster } from '../../../apiserver/index.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { etcdctl } from '../../support/etcd-process.js';
 import { freePorts } from '../../support/free-ports.js';
@@ -47,5 +48,29 @@ describeWithEtcd('--listen-client-urls of serve', () => {
     const health = await fetch(`http://127.0.0.1:${pagesPort}/health`);
     expect(await health.json()).toMatchObject({ health: 'true' });
     await server.stop();
+  });
+
+  it('with --auto-tls lets in nobody of an authority that is withdrawn', async () => {
+    const [port = 0] = await freePorts(1);
+    const url = `https://127.0.0.1:${port}`;
+    const other = await TestServer.start();
+    const theirs = await filesOf(other, other.server.kubeconfigs.ofAdmin());
+    const dataDir = join(other.folder, 'second');
+    const options = { dataDir, autoTls: true, listenClientUrls: [url] };
+    const first = await startCluster(options);
+    const pki = (name: string): string => join(dataDir, 'pki', name);
+    const own = { ca: pki('ca.crt'), cert: pki('admin.crt'), key: pki('admin.key') };
+    const key = '/registry/.authorities/other';
+    await etcdctl(['put', '--', key, await readFile(theirs.ca, 'utf8')], [url], own);
+    await first.stop();
+    const cluster = await startCluster(options);
+    const isLetIn = async (files: typeof own): Promise<boolean> =>
+      (await etcdctl(['--command-timeout=2s', 'get', key], [url], files)).code === 0;
+    expect(await isLetIn({ ...theirs, ca: own.ca })).toBe(true);
+    await etcdctl(['del', key], [url], own);
+    while (await isLetIn({ ...theirs, ca: own.ca }));
+    expect(await isLetIn(own)).toBe(true);
+    await cluster.stop();
+    await other.stop();
   });
 });
