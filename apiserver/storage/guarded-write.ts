@@ -27,6 +27,8 @@ export interface Guard {
   readonly also: readonly Op[];
   /** `lost`: the conditions that no longer hold; `times`: how often this write has lost some. */
   readonly lost: (lost: readonly Condition[], times: number) => 'retry' | ApiError;
+  /** Where those stand who write what `also` writes: while there is such a line, nobody goes past it. */
+  readonly line?: string | undefined;
   /** Decides anew on what this guard is about, where all else about the write still holds. Throws to refuse it. */
   readonly renew?: () => Guard | Promise<Guard>;
 }

@@ -169,6 +169,15 @@ export class ObjectStore {
       const after = outcome.type === 'put' ? outcome.object : undefined;
       const entered = place.ledger?.(current?.object, after, outcome.guards ?? []);
       const also = entered instanceof Promise ? await entered : entered;
+      // Who is fast enough to win each race would otherwise never let the line move.
+      if (also?.line !== undefined && turn.isBehindOthers(also.line)) {
+        const now = await this.afterOthers(place, turn, also.line);
+        const dated = (outcome.guards ?? []).filter((guard) => guard.renew !== undefined);
+        renewed =
+          now?.revision === current?.revision ? await renew(outcome, dated, also) : undefined;
+        current = now;
+        continue;
+      }
       const write = planWrite(place, current, outcome, stored, also);
       const result = await guarded(this.store.txn(toldBy(options.request, write.txn)));
       if (result.succeeded) {
@@ -183,8 +192,8 @@ export class ObjectStore {
         refuseLost(losses, timesLost);
       }
       const now = await this.nextTry(asked, turn, result, losses);
-      renewed =
-        now?.revision === current?.revision ? await renew(outcome, losses, also) : undefined;
+      const lost = losses.map(({ guard }) => guard);
+      renewed = now?.revision === current?.revision ? await renew(outcome, lost, also) : undefined;
       current = now;
     }
     throw tooManyRequests(`too many concurrent writes to ${place.plural} "${place.name}"`, 1);
@@ -206,6 +215,18 @@ export class ObjectStore {
       ? await this.look(place)
       : { found: await toStored(place, rangeOf(result, 0)), revision: result.revision };
     if (lost !== undefined) await this.followers.reached(revision);
+    return found;
+  }
+
+  /** The object as it is when it is the writer's turn, and the caches have seen what those before him wrote. */
+  private async afterOthers(
+    place: ObjectPlace,
+    turn: Turn,
+    line: string,
+  ): Promise<StoredObject | undefined> {
+    await turn.take(line);
+    const { found, revision } = await this.look(place);
+    await this.followers.reached(revision);
     return found;
   }
 
@@ -233,10 +254,10 @@ const lineOf = ({ line, key }: ObjectPlace): string => line ?? key;
 /** Undefined: all of it has to be decided anew. What was `entered` is, each time. */
 async function renew(
   outcome: Outcome,
-  losses: readonly Loss[],
+  dated: readonly Guard[],
   entered: Guard | undefined,
 ): Promise<Outcome | undefined> {
-  const lost = new Set(losses.map(({ guard }) => guard));
+  const lost = new Set(dated);
   for (const guard of lost) if (guard !== entered && guard.renew === undefined) return undefined;
   const guards: Guard[] = [];
   for (const guard of outcome.guards ?? [])

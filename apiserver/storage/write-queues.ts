@@ -40,6 +40,10 @@ export class Turn {
     this.#queues = queues;
   }
 
+  isBehindOthers(key: string): boolean {
+    return key !== this.#key && this.#queues.has(key);
+  }
+
   /** Waits for those who stand in line already. */
   async comeAfter(key: string): Promise<void> {
     if (this.#queues.has(key)) await this.take(key);

@@ -96,7 +96,8 @@ function enter({ entries, unchanged: asSeen }: Found, write: Write): Guard {
     .slice(0, entriesMax);
   // One that is gone by now must not come back.
   const held = also.map(({ key, revision }) => ({ key, revision }));
-  return { ...guard, conditions: [...guard.conditions, ...held], also: also.map(({ op }) => op) };
+  const line = also.length === 0 ? undefined : asSeen.below;
+  return { ...guard, conditions: [asSeen, ...held], also: also.map(({ op }) => op), line };
 }
 
 interface Rewritten {

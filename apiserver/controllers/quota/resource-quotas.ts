@@ -30,7 +30,7 @@ const restMinMs = 1_000;
 /** Times what the last look took. */
 const restShare = 50;
 /** Writes of others that may be faster than a count, before they are stopped. */
-const triesMax = 10;
+const triesMax = 5;
 
 class QuotaController {
   private readonly context: ControllerContext;
@@ -106,7 +106,7 @@ class QuotaController {
   private async settle(path: string): Promise<void> {
     if (await this.count(path)) return;
     const line = quotaLine(this.rest, this.quotas, namespaceOf(path)) ?? path;
-    // Who writes in a crowd waits meanwhile.
+    // This server's writers wait meanwhile; those of others do not.
     const isSettled = await this.rest.objects.inTurn(async (turn) => {
       await turn.take(line);
       for (let tries = 0; tries < triesMax; tries++) if (await this.count(path)) return true;
