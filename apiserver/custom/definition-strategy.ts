@@ -1,9 +1,9 @@
 // What data cannot say about CustomResourceDefinitions: names the server completes, what each update keeps, the
 // finalizer that holds a definition until its instances are gone. Checks are in definition-checks.ts.
-import { isRequestUri } from '../cel/library/url-parts.js';
 import { invalid, required, type FieldError } from '../object/field-error.js';
 import { cloneJson } from '../object/json.js';
 import type { KubeObject } from '../object/kube-object.js';
+import { isRequestUri } from '../object/url-parts.js';
 import type { Kind } from '../kinds/kind.js';
 import { bundleProblem } from '../kinds/rules/certificate-data.js';
 import { immutable } from '../kinds/rules/facts.js';

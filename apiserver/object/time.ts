@@ -26,7 +26,7 @@ export function parseTime(text: string): number | undefined {
   if (Number(month) < 1 || Number(month) > 12) return undefined;
   if (Number(day) < 1 || Number(day) > daysIn(Number(year), Number(month))) return undefined;
   const offsetMinutes = zone === 'Z' ? 0 : Number(zone.slice(1, 3)) * 60 + Number(zone.slice(4));
-  if (offsetMinutes > 24 * 60) return undefined;
+  if (offsetMinutes > 24 * 60 || Number(zone.slice(4)) > 60) return undefined;
   const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
   const fractionMs = fraction === '' ? 0 : Number(`0.${fraction.slice(1, 10)}`) * 1000;
   const sign = zone.startsWith('-') ? 1 : -1;
@@ -52,7 +52,10 @@ const layouts = {
 
 /** What Go's time.Parse says of a text that is not a time; undefined when it is one. */
 export function timeError(text: string, layout: keyof typeof layouts = 'time'): string | undefined {
-  if (isTime(text, layout)) return undefined;
+  if (isTime(text, layout))
+    return hasFourDigits(text)
+      ? undefined
+      : `parsing time ${JSON.stringify(text)}: year out of range`;
   const head = `parsing time ${JSON.stringify(text)} as ${JSON.stringify(layouts[layout])}: `;
   const range = rangeProblem(text);
   if (range !== undefined) return `parsing time ${JSON.stringify(text)}: ${range} out of range`;
@@ -64,6 +67,13 @@ export function timeError(text: string, layout: keyof typeof layouts = 'time'): 
     rest = rest.slice(match[0].length);
   }
   return `parsing time ${JSON.stringify(text)}: extra text: ${JSON.stringify(rest)}`;
+}
+
+/** Its zone may put the last day of 9999 into a year that nobody could read again. */
+function hasFourDigits(text: string): boolean {
+  if (text.endsWith('Z')) return true;
+  const year = new Date(parseTime(text) ?? 0).getUTCFullYear();
+  return year >= 0 && year <= 9999;
 }
 
 function isTime(text: string, layout: keyof typeof layouts): boolean {

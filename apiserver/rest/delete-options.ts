@@ -103,10 +103,11 @@ async function fromBody(call: RestCall): Promise<RawOptions> {
   }
   // As kube-apiserver writes them down: readers of the log tell them from the object by these very words.
   call.noteBody?.({ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
+  const grace = member(value, 'gracePeriodSeconds', isInteger, 'int64');
   const preconditions = member(value, 'preconditions', isJsonObject, 'object');
   return {
     dryRun: member(value, 'dryRun', isStringArray, 'array') ?? [],
-    gracePeriodSeconds: member(value, 'gracePeriodSeconds', isInteger, 'int64'),
+    gracePeriodSeconds: grace === undefined ? undefined : nearest(grace),
     propagationPolicy: member(value, 'propagationPolicy', isString, 'string'),
     orphanDependents: member(value, 'orphanDependents', isBoolean, 'bool'),
     uid: preconditions && member(preconditions, 'uid', isString, 'string'),
@@ -131,6 +132,10 @@ function member<T extends Json>(
 
 const isString = (value: Json): value is string => typeof value === 'string';
 const isBoolean = (value: Json): value is boolean => typeof value === 'boolean';
-const isInteger = (value: Json): value is number => Number.isSafeInteger(value);
+const isInteger = (value: Json): value is number | bigint =>
+  typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value);
+/** As in the query: what is beyond 2^53 means no less by being that. */
+const nearest = (value: number | bigint): number =>
+  Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER));
 const isStringArray = (value: Json): value is string[] =>
   Array.isArray(value) && value.every(isString);

@@ -172,12 +172,6 @@ const join = (path: string, key: string): string => (path === '' ? key : `${path
 
 const canonicalTime = /^[\d-]{10}T[\d:]{8}Z$/;
 
-/** Its zone may put the last day of 9999 into a year that nobody could read again. */
-function hasFourDigits(ms: number): boolean {
-  const year = new Date(ms).getUTCFullYear();
-  return year >= 0 && year <= 9999;
-}
-
 /** The text Go would write for the value it read. */
 function canonical(value: Json, leaf: LeafKind): Json {
   if (leaf === 'quantity') return canonicalQuantity(quantityText(value));
@@ -185,7 +179,7 @@ function canonical(value: Json, leaf: LeafKind): Json {
   if (leaf === 'bytes') return /[\r\n]/.test(value) ? value.replaceAll(/[\r\n]/g, '') : value;
   if (leaf === 'time' && canonicalTime.test(value)) return value;
   const ms = parseTime(value);
-  if (ms === undefined || !hasFourDigits(ms)) return value;
+  if (ms === undefined) return value;
   return leaf === 'time' ? formatTime(ms) : formatMicroTime(ms);
 }
 

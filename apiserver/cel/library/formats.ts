@@ -5,7 +5,7 @@ import { overload, type Library, type Result } from '../check/declarations.js';
 import { abstract } from '../check/types.js';
 import { Items } from '../run/collections.js';
 import { Foreign, none, Optional } from '../run/values.js';
-import { readUrl } from './url-parts.js';
+import { readUrl } from '../../object/url-parts.js';
 
 type Check = (text: string) => readonly string[];
 

@@ -6,7 +6,7 @@ import { Failure } from '../run/failure.js';
 import { look } from '../run/frame.js';
 import { charactersPerLook } from '../run/text-size.js';
 import { Foreign, type Value } from '../run/values.js';
-import { readUrl, type UrlParts } from './url-parts.js';
+import { readUrl, type UrlParts } from '../../object/url-parts.js';
 
 class Url extends Foreign {
   readonly type = abstract('kubernetes.URL');

@@ -42,6 +42,8 @@ const blank = /(?:[\t\n\f\r ]+|\/\/[^\n]*)+/y;
 /** With a third quote behind it: the beginning of a text whose end was looked for in all the rest. No expression has that. */
 const emptyText = /^[bBrR]*(?:""|'')$/;
 const unclosedMax = 3;
+/** More than are ever told. */
+const mistakesMax = 1_000;
 
 export function tokensOf(source: Source, mistakes: Mistake[]): readonly Token[] {
   const { text, points } = source;
@@ -54,7 +56,7 @@ export function tokensOf(source: Source, mistakes: Mistake[]): readonly Token[] 
     index += part.length;
     at += isAscii ? part.length : Array.from(part).length;
   };
-  while (index < text.length && unclosed < unclosedMax) {
+  while (index < text.length && unclosed < unclosedMax && mistakes.length < mistakesMax) {
     blank.lastIndex = index;
     const skipped = blank.exec(text)?.[0];
     if (skipped !== undefined) {

@@ -1,9 +1,9 @@
 // String formats that custom resources' schemas may ask for; a format that is not here is not checked, as upstream.
 // Source of the list: kube-openapi's strfmt and apiextensions' supported formats.
-import { isRequestUri } from '../../cel/library/url-parts.js';
 import { parseCidr, parseIp } from '../../object/addresses.js';
 import { isDns1123Label, isDns1123Subdomain } from '../../object/names.js';
 import { parseTime } from '../../object/time.js';
+import { isRequestUri } from '../../object/url-parts.js';
 
 type Check = (text: string) => boolean;
 

@@ -61,14 +61,13 @@ it.each([{ 'x:junk': '1' }, { 'f:data': { '.': { a: '1' }, 'f:a': {} } }])(
   },
 );
 
-it.each(['9999-12-31T23:59:59.000000-23:00', '0000-01-01T00:00:00.000000+23:00'])(
-  'a time keeps its zone where its year would be none without: %s',
-  async (renewTime) => {
-    const admin = cluster.client();
-    const metadata = { name: 'l', namespace: 'default' };
-    const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata };
-    await admin.create({ ...lease, spec: { renewTime } });
-    const changed = await admin.patch(lease, { spec: { holderIdentity: 'a' } });
-    expect(changed).toMatchObject({ spec: { renewTime } });
-  },
-);
+it.each([
+  '9999-12-31T23:59:59.000000-23:00',
+  '0000-01-01T00:00:00.000000+23:00',
+  '2026-01-01T00:00:00.000000-00:99',
+])('a time that clients could not read again is refused: %s', async (renewTime) => {
+  const metadata = { name: 'l', namespace: 'default' };
+  const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata };
+  const made = cluster.client().create({ ...lease, spec: { renewTime } });
+  await expect(made).rejects.toMatchObject({ code: 400 });
+});

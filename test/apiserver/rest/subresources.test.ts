@@ -185,6 +185,13 @@ describe('a pod', () => {
     expect(metadata.deletionTimestamp).toBe('2026-01-01T00:00:05Z');
   });
 
+  it('may be deleted with the longest grace there is', async () => {
+    await pod('bound', { nodeName: 'n1' });
+    const body = '{"gracePeriodSeconds": 9223372036854775807}';
+    const { object } = await desk.ask('delete', { ...pods, name: 'bound', body });
+    expect(object.metadata.deletionGracePeriodSeconds).toBe(9_223_372_036);
+  });
+
   it('takes ephemeral containers, and keeps them', async () => {
     await pod('p');
     const at = { ...pods, name: 'p', subresource: 'ephemeralcontainers', contentType: merge };

@@ -1,6 +1,6 @@
 // A URL taken apart, as Go does for requests: it begins with a scheme or a slash. Go reads it twice, first with its fragment, so that
 // one counts as part of the path there, and once more without.
-import { isIPv6 } from 'node:net';
+import { parseIp } from './addresses.js';
 
 export interface UrlParts {
   readonly scheme: string;
@@ -79,7 +79,7 @@ function hostProblem(scheme: string, host: string): Problem | undefined {
 /** A zone follows `%25`. */
 function addressProblem(given: string): Problem | undefined {
   const [address = ''] = given.split('%25', 1);
-  if (isIPv6(address)) return undefined;
+  if (address.includes(':') && parseIp(address) !== undefined) return undefined;
   return /^[\d.]+$/.test(address)
     ? 'invalid IP-literal'
     : `invalid host: ParseAddr(${JSON.stringify(address)}): unable to parse IP`;
