@@ -30,7 +30,9 @@ export function parseTime(text: string): number | undefined {
   const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
   const fractionMs = fraction === '' ? 0 : Number(`0.${fraction.slice(1, 10)}`) * 1000;
   const sign = zone.startsWith('-') ? 1 : -1;
-  return ms + sign * offsetMinutes * 60_000 + fractionMs;
+  // The sum must not be rounded up to the next second, and the further off a time is, the fewer digits it has room for.
+  const fractionMaxMs = Math.abs(ms) < 2 ** 42 ? 999.9995 : 999.9;
+  return ms + sign * offsetMinutes * 60_000 + Math.min(fractionMs, fractionMaxMs);
 }
 
 /** What this server writes, but for the last days of a month: every object has some, and is asked each time. */

@@ -65,3 +65,14 @@ describe('times', () => {
     );
   });
 });
+
+it.each(['0000', '1969', '2026', '2108', '2110', '9999'])(
+  'the last instant of %s stays in it',
+  (year) => {
+    for (const fraction of ['9999', '99997', '999999', '999999999']) {
+      const ms = parseTime(`${year}-12-31T23:59:59.${fraction}Z`) ?? 0;
+      expect(formatTime(ms)).toBe(`${year}-12-31T23:59:59Z`);
+      expect(formatMicroTime(ms)).toMatch(new RegExp(`^${year}-12-31T23:59:59\\.999\\d{3}Z$`));
+    }
+  },
+);
