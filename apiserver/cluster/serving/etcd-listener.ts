@@ -55,8 +55,8 @@ interface Opened {
 }
 
 /**
- * The port is opened anew when an authority is withdrawn, which ends the connections of its certificates, too: who is let
- * in here could put it back. So it is when the server's own certificate is renewed.
+ * The port is opened anew when authorities come or go, and when the server's own certificate is renewed. That ends the
+ * connections of a withdrawn one, too: who is let in here could put it back.
  */
 async function followTrust(
   open: (tls: ListenerTls) => Promise<Opened>,
@@ -67,8 +67,7 @@ async function followTrust(
   let [serving, authorities] = [pki.serving, trust.authorities];
   let opened: Promise<Opened | undefined> = open(ownTls(serving, authorities));
   const stopFollowing = trust.onChange(() => {
-    if (serving === pki.serving && authorities.every((pem) => trust.authorities.includes(pem)))
-      return;
+    if (serving === pki.serving && authorities.join() === trust.authorities.join()) return;
     [serving, authorities] = [pki.serving, trust.authorities];
     opened = opened
       .then((server) => server?.close(graceMs))

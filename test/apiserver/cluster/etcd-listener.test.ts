@@ -50,23 +50,21 @@ describeWithEtcd('--listen-client-urls of serve', () => {
     await server.stop();
   });
 
-  it('with --auto-tls lets in nobody of an authority that is withdrawn', async () => {
+  it('with --auto-tls lets in those of an authority that comes, until it is withdrawn', async () => {
     const [port = 0] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const other = await TestServer.start();
     const theirs = await filesOf(other, other.server.kubeconfigs.ofAdmin());
     const dataDir = join(other.folder, 'second');
     const options = { dataDir, autoTls: true, listenClientUrls: [url] };
-    const first = await startCluster(options);
+    const cluster = await startCluster(options);
     const pki = (name: string): string => join(dataDir, 'pki', name);
     const own = { ca: pki('ca.crt'), cert: pki('admin.crt'), key: pki('admin.key') };
     const key = '/registry/.authorities/other';
-    await etcdctl(['put', '--', key, await readFile(theirs.ca, 'utf8')], [url], own);
-    await first.stop();
-    const cluster = await startCluster(options);
     const isLetIn = async (files: typeof own): Promise<boolean> =>
       (await etcdctl(['--command-timeout=2s', 'get', key], [url], files)).code === 0;
-    expect(await isLetIn({ ...theirs, ca: own.ca })).toBe(true);
+    await etcdctl(['put', '--', key, await readFile(theirs.ca, 'utf8')], [url], own);
+    while (!(await isLetIn({ ...theirs, ca: own.ca })));
     await etcdctl(['del', key], [url], own);
     while (await isLetIn({ ...theirs, ca: own.ca }));
     expect(await isLetIn(own)).toBe(true);
