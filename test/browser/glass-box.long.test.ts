@@ -33,9 +33,10 @@ describeWithBrowser('the glass box', (executablePath) => {
       if (message.type() === 'error') errors.push(message.text());
     });
     page.on('pageerror', ({ message }) => errors.push(message));
-    await page.goto(learn.link);
+    // The first page of a browser that was just installed has taken over 20 s beside other tests.
+    await page.goto(learn.link, { timeout: 90_000 });
     await page.getByLabel('Speed').selectOption('real time');
-  }, 60_000);
+  }, 150_000);
 
   afterAll(async () => {
     await browser.close();
