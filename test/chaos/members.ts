@@ -115,7 +115,8 @@ export class Members {
   /** Its disk is lost. The others take it out and let another in at its place, which is to be launched. */
   async replace(member: number): Promise<void> {
     await this.kill(member);
-    await rm(join(this.#folder, `m${member + 1}`), { recursive: true });
+    // One that has only just come has no folder yet.
+    await rm(join(this.#folder, `m${member + 1}`), { recursive: true, force: true });
     const others = this.endpoints.filter((_, i) => i !== member);
     const url = this.links.urlOf(member);
     await untilDone(others, async (loader) => {
