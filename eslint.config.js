@@ -380,6 +380,8 @@ export default tseslint.config(
   },
   {
     files: ['test/**/*.ts'],
+    // Tests need no type annotations, so the rules that depend on types do not apply to them.
+    extends: [tseslint.configs.disableTypeChecked],
     rules: {
       'max-lines-per-function': 'off',
       '@typescript-eslint/no-non-null-assertion': 'off',

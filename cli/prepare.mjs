@@ -1,5 +1,5 @@
 // Makes a clone runnable. To serve, it installs the packages that the program needs and joins the sources into the bundle; with
-// --tests it installs all packages and also compiles and type-checks everything; with --package it makes anew what `npm pack` takes.
+// --tests it installs all packages and also transpiles the sources and tests; with --package it makes anew what `npm pack` takes.
 // What is up to date is left alone; each step that runs is one line on stderr with its time. Plain JavaScript without dependencies,
 // because it runs before anything is installed.
 import { spawnSync } from 'node:child_process';
@@ -162,11 +162,9 @@ build(
 );
 if (withTests) {
   writeFieldTexts();
-  // A stamp of its own: whoever checks types by hand, without compiling, changes the compiler's .tsbuildinfo.
-  build('checking types', ['dist', '.compiled'], sourceFolders, () => {
+  build('transpiling the tests', ['dist', '.compiled'], sourceFolders, () => {
     for (const folder of sourceFolders) removeOrphans(folder);
-    const compiler = join('node_modules', 'typescript', 'bin', 'tsc');
-    const failure = failureOf(process.execPath, [compiler, '-p', '.']);
+    const failure = failureOf(process.execPath, [join('cli', 'transpile.mjs'), ...sourceFolders]);
     if (failure === undefined) writeFileSync(at('dist', '.compiled'), '');
     return failure;
   });

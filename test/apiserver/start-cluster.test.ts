@@ -161,10 +161,9 @@ describe('startCluster', () => {
   });
 
   it('has methods that may be taken off it, and off its clients', async () => {
-    /* eslint-disable @typescript-eslint/unbound-method -- these are bound */
     const { client, addUser, reset, stop } = await start();
     const { create, get } = client();
-    /* eslint-enable @typescript-eslint/unbound-method */
+
     await create(configMap('a'));
     await addUser({ name: 'bob' });
     await reset();

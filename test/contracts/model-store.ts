@@ -43,13 +43,11 @@ export class ModelStore implements KeyValueStore {
     return this.#snapshots.length;
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- errors become rejections
   async range(query: RangeQuery): Promise<RangeResult> {
     checkOp({ type: 'range', ...query }, opsMax);
     return this.#range(query, this.#at(this.#revision), this.#revision);
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- errors become rejections
   async txn(txn: Txn): Promise<TxnResult> {
     checkOps(txn, opsMax);
     writtenKeys(txn.success);
@@ -96,7 +94,6 @@ export class ModelStore implements KeyValueStore {
     }
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- errors become rejections
   async compact(revision: number): Promise<number> {
     if (revision <= this.#compacted) throw new StoreError('compacted');
     if (revision > this.#revision) throw new StoreError('future-revision');
@@ -104,7 +101,6 @@ export class ModelStore implements KeyValueStore {
     return this.#revision;
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- errors become rejections
   async grantLease(ttlSeconds: number, id = 0n): Promise<GrantedLease> {
     if (ttlSeconds > 9_000_000_000) throw new StoreError('lease-ttl-too-large');
     let chosen = id;
@@ -115,14 +111,12 @@ export class ModelStore implements KeyValueStore {
     return { id: chosen, ttlSeconds: ttl, grantedTtlSeconds: ttl, revision: this.#revision };
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- errors become rejections
   async keepLeaseAlive(id: bigint): Promise<Lease> {
     const ttl = this.#leases.get(id);
     if (ttl === undefined) throw new StoreError('lease-not-found');
     return { id, ttlSeconds: ttl, grantedTtlSeconds: ttl };
   }
 
-  // eslint-disable-next-line @typescript-eslint/require-await -- errors become rejections
   async revokeLease(id: bigint): Promise<number> {
     if (!this.#leases.delete(id)) throw new StoreError('lease-not-found');
     const kvs = this.#at(this.#revision);

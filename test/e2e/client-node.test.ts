@@ -1,7 +1,6 @@
 // The official JavaScript client: objects of several kinds through their lives, pages, and an informer that comes
 // through a crash of the server without losing or inventing anything.
-/* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment, @typescript-eslint/no-misused-spread --
-   the client names its model classes where it takes plain objects, which is how everybody uses it */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

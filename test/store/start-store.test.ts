@@ -33,7 +33,7 @@ it('a store says what it takes, also in JavaScript', async () => {
   );
   await expect(start({ dataDir: 5 })).rejects.toThrow('for dataDir: expected a string');
   const store = await start({ listenClientUrls: [] });
-  const { range: read, txn } = store.kv; // eslint-disable-line @typescript-eslint/unbound-method -- these are bound
+  const { range: read, txn } = store.kv;
   const text = (key: string) => key as unknown as Uint8Array; // as: JavaScript takes anything
   const message = "invalid value 'a' for key: expected a Uint8Array";
   await expect(read({ key: text('a') })).rejects.toThrow(message);

@@ -63,7 +63,7 @@ describe('a step of the start', () => {
     const left = [...failures];
     return () => {
       const failure = left.shift();
-      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- all of them are errors
+
       return failure === undefined ? Promise.resolve('done') : Promise.reject(failure);
     };
   };

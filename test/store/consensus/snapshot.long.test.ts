@@ -218,7 +218,7 @@ describe('the bytes of a snapshot', () => {
   };
   const rowsOf = async (chunks: readonly Uint8Array[]): Promise<string[]> => {
     const rows: string[] = [];
-    // eslint-disable-next-line @typescript-eslint/require-await -- a stream that has it all
+
     const stream = async function* (): AsyncGenerator<Uint8Array> {
       yield* chunks;
     };

@@ -40,7 +40,6 @@ const settle = () => new Promise(setImmediate);
 
 /** Answers a call with `bytes`, and notes it. */
 function give(answers: LongAnswers, { call }: Asked, bytes: number, built: number[]) {
-  // eslint-disable-next-line @typescript-eslint/require-await -- what it throws is a rejection
   return answers.give(call, async (size) => {
     size.addBytes(bytes);
     built.push(bytes);
@@ -133,7 +132,7 @@ it('what is made once is not made anew when it gets longer than was known', asyn
   const answers = new LongAnswers(megabyte);
   await give(answers, ask(), megabyte, []);
   let made = 0;
-  // eslint-disable-next-line @typescript-eslint/require-await -- as above
+
   await answers.give(ask().call, async (size) => {
     size.beginOnce(false);
     made += 1;

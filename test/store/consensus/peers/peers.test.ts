@@ -82,7 +82,7 @@ const snapshot: SnapshotMessage = {
   term: 1,
   snapshot: { index: 1, term: 1, membership: { voters: [1n], learners: [] } },
 };
-// eslint-disable-next-line @typescript-eslint/require-await -- a stream that has it all
+
 async function* chunksOf(...texts: string[]): AsyncGenerator<Uint8Array> {
   for (const text of texts) yield Buffer.from(text);
 }
@@ -108,7 +108,7 @@ describe('peers', () => {
     const two = await start({ clusterId: 5n, memberId: 2n }, {}, refusing);
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
     await expect(one.peers.sendSnapshot(snapshot, chunksOf('a'))).rejects.toThrow(/no room/);
-    // eslint-disable-next-line @typescript-eslint/require-await -- breaks at once
+
     const broken = async function* (): AsyncGenerator<Uint8Array> {
       yield Buffer.from('a');
       throw new Error('the disk is gone');

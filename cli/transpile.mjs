@@ -1,0 +1,18 @@
+// Transpiles each TypeScript file in the given directories to the same path under dist/, where jest
+// and the benchmarks load it. Types are not checked here; `npm run typecheck` does that.
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+
+buildSync({
+  absWorkingDir: fileURLToPath(new URL('..', import.meta.url)),
+  entryPoints: process.argv.slice(2).map((directory) => `${directory}/**/*.ts`),
+  outbase: '.',
+  outdir: 'dist',
+  format: 'esm',
+  platform: 'node',
+  target: 'node20',
+  tsconfig: 'tsconfig.json',
+  sourcemap: true,
+  sourcesContent: false,
+  logLevel: 'warning',
+});
