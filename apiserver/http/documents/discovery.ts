@@ -9,7 +9,7 @@ import { protobufMediaType } from '../../types/protobuf-table.js';
 import { CachedDocument, type DocumentReply, type DocumentRequest } from './cached-document.js';
 import { encodeJson } from '../answers/protobuf-entries.js';
 import { clausesOf, negotiateStatus, type Format } from '../answers/negotiate.js';
-import { yamlText } from '../answers/yaml-body.js';
+import { stringifyYaml } from '../../object/yaml-writer.js';
 
 type AggregatedVersion = 'v2' | 'v2beta1';
 
@@ -66,7 +66,7 @@ export class Discovery {
       case 'json':
         return new CachedDocument(encode(value), json);
       case 'yaml':
-        return new CachedDocument(encoder.encode(yamlText(value)), 'application/yaml');
+        return new CachedDocument(encoder.encode(stringifyYaml(value)), 'application/yaml');
       case 'protobuf':
         return new CachedDocument(bodyOf(encodeJson(encode(value))), protobufMediaType);
     }

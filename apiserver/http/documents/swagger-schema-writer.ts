@@ -1,7 +1,7 @@
 // Schemas of the Swagger document in protobuf: gnostic's openapiv2 message `Schema`, and the maps, extensions and
 // untyped values that other messages have too. Unknown keywords become vendor extensions as YAML.
 import type { Json } from '../../object/kube-object.js';
-import { yamlText } from '../answers/yaml-body.js';
+import { stringifyYaml } from '../../object/yaml-writer.js';
 import type { BackwardsWriter } from '../../types/protobuf-writer.js';
 import type { SwaggerNode } from './swagger-document.js';
 
@@ -37,7 +37,7 @@ export class SwaggerSchemaWriter {
   /** An Any; its YAML form is enough. Clients compare that text, so it is in block style, as gnostic's. */
   any(field: number, value: unknown): void {
     this.writer.nested(field, () => {
-      this.writer.text(2, yamlText(value as Json)); // as: the document is JSON
+      this.writer.text(2, stringifyYaml(value as Json)); // as: the document is JSON
     });
   }
 

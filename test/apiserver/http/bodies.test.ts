@@ -7,7 +7,7 @@ import { listBody, listFormOf } from '../../../apiserver/http/answers/list-body.
 import { partialMetadata } from '../../../apiserver/http/answers/partial-metadata.js';
 import { warningHeader } from '../../../apiserver/http/answers/warning.js';
 import { frameOf, sharedFrame } from '../../../apiserver/http/answers/watch-stream.js';
-import { yamlText } from '../../../apiserver/http/answers/yaml-body.js';
+import { stringifyYaml } from '../../../apiserver/object/yaml-writer.js';
 import type { Json } from '../../../apiserver/object/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
@@ -35,14 +35,18 @@ describe('YAML', () => {
     const value = fc.jsonValue({ depthSize: 'small' }).filter((json) => !Object.is(json, -0));
     fc.assert(
       fc.property(value, (json) => {
-        expect(load(yamlText(json as Json))).toEqual(JSON.parse(JSON.stringify(json)));
+        expect(load(stringifyYaml(json as Json))).toEqual(JSON.parse(JSON.stringify(json)));
       }),
     );
   });
 
   it('looks as kubectl prints it', () => {
     expect(
-      yamlText({ kind: 'Pod', spec: { containers: [{ name: 'a', args: ['-x', 'yes'] }] }, a: {} }),
+      stringifyYaml({
+        kind: 'Pod',
+        spec: { containers: [{ name: 'a', args: ['-x', 'yes'] }] },
+        a: {},
+      }),
     ).toBe(
       'a: {}\nkind: Pod\nspec:\n  containers:\n  - args:\n    - "-x"\n    - "yes"\n    name: a\n',
     );

@@ -7,7 +7,8 @@ import {
   indentParts,
 } from '../../../../apiserver/http/answers/json-body.js';
 import { listBody } from '../../../../apiserver/http/answers/list-body.js';
-import { yamlList, yamlOf, yamlText } from '../../../../apiserver/http/answers/yaml-body.js';
+import { yamlList, yamlOf } from '../../../../apiserver/http/answers/yaml-body.js';
+import { stringifyYaml } from '../../../../apiserver/object/yaml-writer.js';
 import type { JsonObject } from '../../../../apiserver/object/kube-object.js';
 import type { ListPage } from '../../../../apiserver/storage/cache/watch-cache-types.js';
 import { decodeBody } from '../../../../apiserver/types/decode.js';
@@ -60,12 +61,16 @@ describe('YAML', () => {
   });
 
   it('escapes what Go would read as something else', () => {
-    expect(yamlText(['\x7f', '\x85', '\ufffe'])).toBe('- "\\u007f"\n- "\\u0085"\n- "\\ufffe"\n');
+    expect(stringifyYaml(['\x7f', '\x85', '\ufffe'])).toBe(
+      '- "\\u007f"\n- "\\u0085"\n- "\\ufffe"\n',
+    );
   });
 
   it('takes items with more lines than a call has room for arguments', () => {
     const value = { items: [{ lines: Array.from({ length: 300_000 }, () => 1) }] };
-    expect(yamlText(value)).toHaveLength('items:\n- lines:\n'.length + 300_000 * '  - 1\n'.length);
+    expect(stringifyYaml(value)).toHaveLength(
+      'items:\n- lines:\n'.length + 300_000 * '  - 1\n'.length,
+    );
   });
 });
 
