@@ -72,25 +72,36 @@ function isWithin(text: string, depthMax: number): boolean {
   return true;
 }
 
-/** Compact JSON; undefined members are left out, bigint is written in full. */
-export function stringifyJson(value: Json): string {
+/**
+ * Writes JSON with `indent` spaces per level, or compact JSON by default. Undefined fields are left
+ * out, and a bigint is written exactly.
+ */
+export function stringifyJson(value: Json, indent?: number): string {
   try {
-    return JSON.stringify(value);
+    return JSON.stringify(value, undefined, indent);
   } catch (error) {
-    if (error instanceof TypeError) return writeExact(value);
-    throw error;
+    if (!(error instanceof TypeError)) throw error;
+    return indent ? writeExact(value, '\n', ' '.repeat(indent)) : writeExact(value, '', '');
   }
 }
 
-/** For the few documents that hold a bigint, which JSON.stringify refuses. */
-function writeExact(value: Json): string {
+/** Handles the few documents that hold a bigint, which JSON.stringify rejects. */
+function writeExact(value: Json, newline: string, step: string): string {
   if (typeof value === 'bigint') return value.toString();
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map(writeExact).join(',')}]`;
-  const members: string[] = [];
-  for (const [key, member] of Object.entries(value))
-    if (member !== undefined) members.push(`${JSON.stringify(key)}:${writeExact(member)}`);
-  return `{${members.join(',')}}`;
+  const inner = newline + step;
+  const enclose = (open: string, parts: readonly string[], close: string): string =>
+    parts.length === 0 ? open + close : open + inner + parts.join(`,${inner}`) + newline + close;
+  if (Array.isArray(value)) {
+    const items = value.map((item) => writeExact(item, inner, step));
+    return enclose('[', items, ']');
+  }
+  const colon = step === '' ? ':' : ': ';
+  const fields: string[] = [];
+  for (const [key, field] of Object.entries(value))
+    if (field !== undefined)
+      fields.push(JSON.stringify(key) + colon + writeExact(field, inner, step));
+  return enclose('{', fields, '}');
 }
 
 /** A deep copy that shares nothing. Undefined members are dropped. */
