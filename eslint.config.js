@@ -22,7 +22,7 @@ const storeBase = [
   'store/listen',
   'store/turnstile',
 ];
-const apiBase = ['apiserver/object'];
+const apiBase = ['apiserver/object', 'apiserver/paths'];
 
 /** Unit (folder, or file without its ending) -> units it may import. The longest matching unit counts. */
 export const mayImport = {
@@ -88,6 +88,7 @@ export const mayImport = {
   'store/start-store': ['store'],
 
   'apiserver/object': [],
+  'apiserver/paths': [],
   'apiserver/patch': apiBase,
   'apiserver/types': apiBase,
   'apiserver/pki': [...apiBase, 'store/index'],
@@ -218,9 +219,11 @@ export const mayImport = {
     'apiserver/flags',
     'apiserver/http/version',
     'apiserver/object',
+    'apiserver/paths',
     'apiserver/tracing',
     'store/index',
   ],
+  scripts: [],
   test: ['store', 'apiserver', 'cli'],
 };
 
@@ -332,7 +335,7 @@ export default tseslint.config(
   // The examples are projects of their own.
   { ignores: ['dist*/**', 'node_modules/**', 'frontdesk-data/**', 'docs/examples/**'] },
   {
-    files: ['**/*.{ts,tsx}'],
+    files: ['**/*.{ts,tsx}', 'scripts/*.mjs'],
     extends: [tseslint.configs.strictTypeChecked],
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: root } },
     plugins: { frontdesk: { rules: { walls } } },

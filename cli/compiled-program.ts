@@ -23,7 +23,7 @@ export function compiledProgram(command: string): Program | undefined {
   const folder = chosen === '' ? join(dirname(file), '..', 'compiled') : chosen;
   const name = `frontdesk-${command}-${process.version}-${process.arch}`;
   const { exports, keep } = runScript(file, isOff === '' ? join(folder, name) : undefined);
-  // as: the script has this part (library-commonjs.mjs)
+  // as: the script has this part (scripts/build-cjs.mjs)
   const { program } = exports as { program: Program };
   if (keep) {
     void program.startOver.then(() => {

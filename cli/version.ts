@@ -1,7 +1,7 @@
 // frontdesk version: this program's version and the Kubernetes API version it serves.
-import { existsSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
 import { kubernetesVersion } from '../apiserver/http/version.js';
+import { packagePath } from '../apiserver/paths.js';
 
 export function version(): Promise<number> {
   const { major, minor, patch } = kubernetesVersion;
@@ -11,13 +11,10 @@ export function version(): Promise<number> {
   return Promise.resolve(0);
 }
 
-/** From the nearest package.json above: a bundle lies deeper than the modules it joins. */
 export function packageVersion(): string {
-  for (const above of ['../package.json', '../../package.json', '../../../package.json']) {
-    const path = fileURLToPath(new URL(above, import.meta.url));
-    // as: our own package.json
-    if (existsSync(path))
-      return (JSON.parse(readFileSync(path, 'utf8')) as { version: string }).version;
-  }
-  return 'unknown';
+  // Safe because this is frontdesk's own package.json.
+  const manifest = JSON.parse(readFileSync(packagePath('package.json'), 'utf8')) as {
+    version: string;
+  };
+  return manifest.version;
 }

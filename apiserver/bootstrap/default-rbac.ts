@@ -2,6 +2,7 @@
 // there). Aggregated roles come with their rules filled in.
 import { readFileSync } from 'node:fs';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
+import { packagePath } from '../paths.js';
 
 /** [groups, resources, verbs, names?] or [urls, verbs]. */
 type CompactRule = readonly string[];
@@ -28,7 +29,7 @@ export const autoUpdate = 'rbac.authorization.kubernetes.io/autoupdate';
 const aggregateLabel = (to: string): string => `rbac.authorization.k8s.io/aggregate-to-${to}`;
 
 export function defaultRbac(): KubeObject[] {
-  const file = new URL('../../../manifests/bootstrap/rbac.json', import.meta.url);
+  const file = packagePath('manifests/bootstrap/rbac.json');
   const table = JSON.parse(readFileSync(file, 'utf8')) as RbacTable; // as: our own data file
   const objects: KubeObject[] = [];
   for (const [name, role] of Object.entries(table.clusterRoles)) {

@@ -1,11 +1,11 @@
 // The page's own small server: its files, the stream of facts, the registry at a moment, and orders. On this machine only.
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 import { drained } from '../http/answers/drained.js';
 import { StoreError } from '../../store/index.js';
 import type { UserInfo } from '../object/user-info.js';
 import { laterTurn } from '../storage/later-turn.js';
+import { bundlePath } from '../paths.js';
 import { AtOnce, TooMuchAsked } from './at-once.js';
 import type { Chronicle } from './chronicle.js';
 import type { Door, Viewer } from './door.js';
@@ -29,8 +29,6 @@ export interface AppParts {
   readonly now: () => number;
 }
 
-/** Made while the program is joined. */
-const pageFolder = new URL('../../bundle/frontdesk/console/', import.meta.url);
 const files: Readonly<Record<string, string>> = {
   '/': 'text/html; charset=utf-8',
   '/page.js': 'text/javascript; charset=utf-8',
@@ -118,7 +116,7 @@ const enter =
 
 async function sendFile({ path }: Request, response: Response): Promise<void> {
   const name = path === '/' ? 'index.html' : path.slice(1);
-  const bytes = await readFile(fileURLToPath(new URL(name, pageFolder)));
+  const bytes = await readFile(bundlePath(`frontdesk/console/${name}`));
   response.type(files[path] ?? '').send(bytes);
 }
 

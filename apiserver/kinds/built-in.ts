@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { qualifiedName } from '../object/api-error.js';
 import { apiVersionOf, type GroupVersionKind } from '../object/kube-object.js';
+import { packagePath } from '../paths.js';
 import { plainColumns, textOf } from './columns/cells.js';
 import type { Kind } from './kind.js';
 import type { Resource, SchemaName, Subresource, Verb } from './resource.js';
@@ -21,7 +22,7 @@ interface ServedRow {
 }
 
 function readSchemaFile(name: string): unknown {
-  return JSON.parse(readFileSync(new URL(`../../../schemas/${name}`, import.meta.url), 'utf8'));
+  return JSON.parse(readFileSync(packagePath(`schemas/${name}`), 'utf8'));
 }
 
 /** By name: `pods`, `deployments.apps`. */

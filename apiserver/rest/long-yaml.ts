@@ -7,6 +7,7 @@ import { askerOf } from '../object/user-info.js';
 import { parseJsonInYaml } from '../object/yaml.js';
 import type { Decoded } from '../types/decode.js';
 import { Lane } from '../webhooks/lane.js';
+import { bundlePath } from '../paths.js';
 import type { RestCall } from './rest-call.js';
 import { refuseUnstorableText } from './storable.js';
 
@@ -57,8 +58,7 @@ const heapMegabytesMax = 1024;
 
 const askThread = (question: YamlQuestion): Promise<YamlAnswer> =>
   new Promise((resolve, reject) => {
-    // The path holds from the bundle and from the compiled modules alike.
-    const thread = new Worker(new URL('../../bundle/yaml-thread.js', import.meta.url), {
+    const thread = new Worker(bundlePath('yaml-thread.js'), {
       workerData: question,
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: heapMegabytesMax },

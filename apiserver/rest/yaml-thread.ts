@@ -1,5 +1,5 @@
 // Runs in a thread: reads the one text that long-yaml.ts gave it, says what it found, and ends. It is built into a file of its own
-// (cli/bundle.mjs), so that little is loaded for it.
+// (scripts/bundle.mjs), so that little is loaded for it.
 import { parentPort, workerData } from 'node:worker_threads';
 import { ApiError } from '../object/api-error.js';
 import { stringifyJson } from '../object/json.js';

@@ -16,6 +16,7 @@ import {
   type FieldError,
 } from '../object/field-error.js';
 import type { Json, JsonObject } from '../object/kube-object.js';
+import { bundlePath } from '../paths.js';
 import { typeOf } from './compile-type.js';
 import { repeatedItems } from './distinct.js';
 import { comparePlaces, placeOf } from './field-place.js';
@@ -44,11 +45,7 @@ export class BuiltInChecks {
   of(name: SchemaName): Check {
     const known = this.#checks.get(name);
     if (known !== undefined) return known;
-    this.#source ??= readFileSync(
-      // The path holds from the bundle and from the compiled modules alike.
-      new URL('../../bundle/type-checks.txt', import.meta.url),
-      'latin1',
-    );
+    this.#source ??= readFileSync(bundlePath('type-checks.txt'), 'latin1');
     const head = `\n${name}\t`;
     const at = this.#source.indexOf(head);
     assert(at >= 0, `no check was built for ${name}`);

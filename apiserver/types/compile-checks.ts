@@ -1,5 +1,5 @@
 // compileChecks: the checks of the built-in types as JavaScript. ajv makes them from the types' schemas (json-schema.ts)
-// while the program is built (cli/type-checks.mjs), so that no request waits for it, and no server loads it.
+// while the program is built (scripts/build-validators.mjs), so that no request waits for it, and no server loads it.
 // What a schema asks of a value is a keyword of our own: a quick test in the compiled code, and where that does not pass
 // a call of the method of the keyword's name (built-in-checks.ts), which decides and keeps what is wrong.
 import { _, Ajv, Name, str, stringify, type Code, type CodeKeywordDefinition } from 'ajv';

@@ -1,6 +1,7 @@
 // What `kubectl explain` and the OpenAPI documents say of built-in types and their fields: Kubernetes' own texts, which
-// cli/field-texts.mjs takes from packages of development. Read on first use; where they were not built, types say how to get them.
+// scripts/build-field-descriptions.mjs takes from packages of development. Read on first use; where they were not built, types say how to get them.
 import { existsSync, readFileSync } from 'node:fs';
+import { bundlePath } from '../paths.js';
 import type { SchemaName } from './openapi.js';
 
 /** By the client library's names, `V1Pod` or `CoreV1Event`: the type's text and those of its fields. */
@@ -73,9 +74,8 @@ function entryOf(texts: FieldTexts, schema: SchemaName): FieldTexts[string] | un
 
 const upper = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
-/** The path holds from the bundle and from the compiled modules alike. */
 function readFieldTexts(): FieldTexts | undefined {
-  const file = new URL('../../bundle/field-texts.json', import.meta.url);
+  const file = bundlePath('field-texts.json');
   if (!existsSync(file)) return undefined;
   return (JSON.parse(readFileSync(file, 'utf8')) as { models: FieldTexts }).models; // as: the file is ours
 }

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { GroupVersionKind } from '../object/kube-object.js';
 import type { SchemaNode } from '../object/schema-node.js';
+import { packagePath } from '../paths.js';
 
 /** Key of a definition, e.g. `io.k8s.api.core.v1.Pod`. */
 export type SchemaName = string;
@@ -120,7 +121,7 @@ export class TypeRegistry {
 
 /** Kubernetes' own types, of all servers in this process; the file is read when the first of them is asked for. */
 export const kubernetesTypes = new TypeRegistry(() => {
-  const file = new URL('../../../schemas/kubernetes-types.json', import.meta.url);
+  const file = packagePath('schemas/kubernetes-types.json');
   // The file is ours; its shape is described in schemas/SOURCE.md.
   return (JSON.parse(readFileSync(file, 'utf8')) as { definitions: Definitions }).definitions;
 });

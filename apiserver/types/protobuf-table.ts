@@ -3,6 +3,7 @@
 // value was set on purpose: Go's pointer fields and required ones; other plain zeros are what Go writes for "unset").
 // Read next: protobuf.ts (bytes to JSON), protobuf-encode.ts (JSON to bytes).
 import { readFileSync } from 'node:fs';
+import { packagePath } from '../paths.js';
 
 export const protobufMediaType = 'application/vnd.kubernetes.protobuf';
 
@@ -41,6 +42,6 @@ const sameMessages: ReadonlyMap<string, string> = new Map([
 export const isMessage = (type: string): boolean => type.includes('.');
 
 function readTable(): Readonly<Record<string, MessageRows>> {
-  const file = new URL('../../../schemas/protobuf.json', import.meta.url);
+  const file = packagePath('schemas/protobuf.json');
   return JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, MessageRows>>; // as: the file is ours
 }

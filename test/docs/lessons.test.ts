@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
 
 it('docs/lessons/ says what the lessons of the page say', async () => {
-  const maker = fileURLToPath(new URL('../../../cli/lesson-pages.mjs', import.meta.url));
+  const maker = fileURLToPath(new URL('../../../scripts/build-lesson-docs.mjs', import.meta.url));
   const checked = promisify(execFile)(process.execPath, [maker, '--check']);
   await expect(checked).resolves.toEqual({ stdout: '', stderr: '' });
 });

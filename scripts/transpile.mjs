@@ -1,10 +1,10 @@
 // Transpiles each TypeScript file in the given directories to the same path under dist/, where jest
 // and the benchmarks load it. Types are not checked here; `npm run typecheck` does that.
-import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
+import { root } from './project.mjs';
 
 buildSync({
-  absWorkingDir: fileURLToPath(new URL('..', import.meta.url)),
+  absWorkingDir: root,
   entryPoints: process.argv.slice(2).map((directory) => `${directory}/**/*.ts`),
   outbase: '.',
   outdir: 'dist',

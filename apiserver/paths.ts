@@ -1,0 +1,28 @@
+// Locates the files that ship with the package. The code runs from the bundle and from transpiled
+// modules, which are at different depths, so the package root is found by searching upwards.
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+let root: string | undefined;
+
+/** Returns the absolute path of a file in the package, such as `schemas/resources.json`. */
+export function packagePath(path: string): string {
+  root ??= findRoot();
+  return join(root, path);
+}
+
+/** Returns the absolute path of a file that the build generates in `dist/bundle`. */
+export function bundlePath(path: string): string {
+  return packagePath(join('dist', 'bundle', path));
+}
+
+function findRoot(): string {
+  const start = dirname(fileURLToPath(import.meta.url));
+  // A package.json does not identify the root, because the CommonJS bundle has its own.
+  for (let directory = start; ; directory = dirname(directory)) {
+    if (existsSync(join(directory, 'schemas', 'kubernetes-types.json'))) return directory;
+    if (directory === dirname(directory))
+      throw new Error(`cannot find frontdesk's schemas directory in ${start} or any parent`);
+  }
+}

@@ -1,0 +1,78 @@
+// Generates docs/lessons/ from the console's lessons (`npm run lessons`). With --check it writes
+// nothing and exits with 1 if a page is out of date.
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { format, resolveConfig } from 'prettier';
+import { bundleToString, importString } from './esbuild.mjs';
+import { fromRoot } from './project.mjs';
+
+/** @typedef {typeof import('../apiserver/console/lessons/lessons.js')} LessonsModule */
+/** @typedef {LessonsModule['lessons'][number]} Lesson */
+
+const directory = fromRoot('docs/lessons');
+const { lessons } = /** @type {LessonsModule} */ (
+  await importString(bundleToString('apiserver/console/lessons/lessons.ts'))
+);
+
+/**
+ * Returns a name such as `1-what-is-stored.md`.
+ *
+ * @param {Lesson} lesson
+ */
+function fileNameOf(lesson) {
+  const slug = lesson.title
+    .toLowerCase()
+    .replace(/[^a-z]+/g, '-')
+    .replace(/^-|-$/g, '');
+  return `${lessons.indexOf(lesson) + 1}-${slug}.md`;
+}
+
+/** @param {Lesson} lesson */
+const linkTo = (lesson) => `[${lesson.title}](${fileNameOf(lesson)})`;
+
+/** @param {string} command */
+const codeBlock = (command) => `\`\`\`sh\n${command}\n\`\`\``;
+
+/** @param {Lesson} lesson */
+function formatLesson(lesson) {
+  const { title, minutes, about, steps, again } = lesson;
+  const next = lessons[lessons.indexOf(lesson) + 1];
+  return [
+    `# ${title}`,
+    `${minutes} minutes. [How to start](README.md)`,
+    about,
+    ...steps.flatMap(({ before, command, after }) => [before, codeBlock(command), after]),
+    ...(again === undefined ? [] : ['To remove what this lesson created:', codeBlock(again)]),
+    ...(next === undefined ? [] : [`Next: ${linkTo(next)}`]),
+  ].join('\n\n');
+}
+
+const overview = [
+  '# Lessons',
+  'Learn how a Kubernetes cluster is stored by running commands against one. You need `kubectl`, but no knowledge of etcd.',
+  'Start a local cluster and open the URL that it prints:',
+  codeBlock('frontdesk learn'),
+  'In a clone of this repository, run `npm run learn` instead. Paste the other lines that it prints into a second terminal, and run the commands of the lessons there.',
+  lessons.map((lesson, i) => `${i + 1}. ${linkTo(lesson)}, ${lesson.minutes} minutes`).join('\n'),
+  'The console has the same lessons under *Lessons*, where it detects each step that you complete.',
+].join('\n\n');
+
+const pages = new Map([['README.md', overview]]);
+for (const lesson of lessons) pages.set(fileNameOf(lesson), formatLesson(lesson));
+
+mkdirSync(directory, { recursive: true });
+const isCheck = process.argv.includes('--check');
+const outdated = readdirSync(directory).filter((name) => !pages.has(name));
+if (!isCheck) for (const name of outdated) rmSync(join(directory, name));
+for (const [name, markdown] of pages) {
+  const path = join(directory, name);
+  const page = await format(markdown, { ...(await resolveConfig(path)), parser: 'markdown' });
+  if (!isCheck) writeFileSync(path, page);
+  else if (!existsSync(path) || readFileSync(path, 'utf8') !== page) outdated.push(name);
+}
+if (isCheck && outdated.length > 0) {
+  process.stderr.write(
+    `Out of date in docs/lessons: ${outdated.join(', ')}. Run "npm run lessons".\n`,
+  );
+  process.exitCode = 1;
+}

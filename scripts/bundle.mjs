@@ -1,0 +1,44 @@
+// Builds dist/bundle, the program and library that the package ships. Loading a few bundled files
+// takes less than half the startup time of loading the modules one by one. Dynamic imports become
+// separate chunks, so they still load on first use.
+import { rmSync } from 'node:fs';
+import { buildCommonJs } from './build-cjs.mjs';
+import { buildConsole } from './build-console.mjs';
+import { buildDeclarations } from './build-dts.mjs';
+import { buildFieldDescriptions, descriptionPackages } from './build-field-descriptions.mjs';
+import { buildLicenses } from './build-licenses.mjs';
+import { buildValidators } from './build-validators.mjs';
+import { nodeOptions, writeBundle } from './esbuild.mjs';
+import { entryPoints, fromRoot } from './project.mjs';
+
+// A package must contain only the files of this build. Other builds keep outdated chunks, because
+// a running server may still load them.
+if (process.argv.includes('--clean')) {
+  rmSync(fromRoot('dist/bundle'), { recursive: true, force: true });
+}
+
+const esModules = writeBundle({
+  ...nodeOptions,
+  entryPoints: { main: 'cli/main.ts', ...entryPoints },
+  outdir: 'dist/bundle/frontdesk',
+  splitting: true,
+  format: 'esm',
+  // Bundled CommonJS packages call require(), which an ES module does not have.
+  banner: {
+    js: "import{createRequire as createRequireOfBundle}from'node:module';const require=createRequireOfBundle(import.meta.url);",
+  },
+});
+
+// A worker is started for each large YAML body. It shares no chunk with the program, so that it
+// loads as little as possible.
+const yamlWorker = writeBundle({
+  ...nodeOptions,
+  entryPoints: { 'yaml-thread': 'apiserver/rest/yaml-thread.ts' },
+  outdir: 'dist/bundle',
+  format: 'esm',
+});
+
+buildLicenses([esModules, yamlWorker, buildCommonJs(), buildConsole()], descriptionPackages);
+buildFieldDescriptions();
+await buildValidators();
+await buildDeclarations();

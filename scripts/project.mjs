@@ -1,0 +1,35 @@
+// Paths and package metadata for the build scripts. This file imports no packages, because
+// prepare.mjs loads it before any are installed.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const root = fileURLToPath(new URL('..', import.meta.url));
+
+/** The sources of `frontdesk`, `frontdesk/store` and `frontdesk/testing`, by output name. */
+export const entryPoints = {
+  index: 'apiserver/index.ts',
+  store: 'store/start-store.ts',
+  testing: 'apiserver/testing/index.ts',
+};
+
+/** @param {string[]} segments */
+export const fromRoot = (...segments) => join(root, ...segments);
+
+/**
+ * @param {string} path Relative to the repository root.
+ * @returns {unknown}
+ */
+export const readJson = (path) => JSON.parse(readFileSync(fromRoot(path), 'utf8'));
+
+/**
+ * @typedef {object} Manifest
+ * @property {string} name
+ * @property {string} version
+ * @property {string} [license]
+ * @property {Record<string, string>} [dependencies]
+ */
+
+/** @param {string} directory A package's directory, relative to the repository root. */
+export const readManifest = (directory) =>
+  /** @type {Manifest} */ (readJson(join(directory, 'package.json')));
