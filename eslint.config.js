@@ -20,6 +20,7 @@ const storeBase = [
   'store/event-loop',
   'store/handshakes',
   'store/listen',
+  'store/tls-options',
   'store/turnstile',
 ];
 const apiBase = ['apiserver/object', 'apiserver/paths'];
@@ -48,8 +49,9 @@ export const mayImport = {
     'store/clock',
     'store/handshakes',
     'store/key-changes',
-    'store/key-exchange',
+    'store/tls-options',
   ],
+  'store/tls-options': ['store/key-exchange'],
   'store/turnstile': [],
   'store/node': storeBase,
   'store/consensus/raft': [],

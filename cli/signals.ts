@@ -11,9 +11,6 @@ const stopMaxMs = 5000;
 
 export type RuntimeWarning = Error & { readonly code?: string };
 
-/** DEP0123: an IP address as the name of a TLS server, which members that know each other by address always give. */
-const addressAsName = 'DEP0123';
-
 /** Resolves on SIGINT or SIGTERM with its name, and as SIGTERM when what the process is not to outlive has gone. */
 export function untilTold({ parent, stdin }: ExitWith): Promise<NodeJS.Signals> {
   const pipe = stdin ? pipeOfStarter() : undefined;
@@ -77,9 +74,7 @@ export function endOnSurprise(
   process.on('uncaughtException', (error, origin) => end(error, origin));
   // Node writes its warnings to stderr in a form of its own: the log there is one JSON object a line.
   process.removeAllListeners('warning');
-  process.on('warning', (warning: RuntimeWarning) => {
-    if (warning.code !== addressAsName) warn(warning);
-  });
+  process.on('warning', warn);
   process.stdout.on('error', () => undefined);
   process.stderr.on('error', () => undefined);
 }

@@ -1,6 +1,6 @@
 // Listens where URLs say: http and https, and for socket files etcd's unix and unixs. An address that is named both plain
 // and with TLS serves both: the client's first byte says which. What reaches `serve` is a connection in the clear.
-import { constants, type X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { lstatSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import {
@@ -13,7 +13,7 @@ import { askWhenSilent } from './ask-silent.js';
 import { systemClock } from './clock.js';
 import { Handshakes } from './handshakes.js';
 import { limitKeyChanges } from './key-changes.js';
-import { keyExchange } from './key-exchange.js';
+import { serverTlsOptions, trustIntermediateCas } from './tls-options.js';
 
 /** What may be asked of a connection beyond a valid certificate, in either direction. */
 export interface TlsRules {
@@ -140,22 +140,15 @@ const byFirstByte =
 /** Is given connections, never listens. */
 function tlsServer(tls: ListenerTls, parts: ListenParts): TlsServer {
   const { protocols, serve, rejected, handshakeMs = 10_000 } = parts;
-  const { trustedCa, refusal, ciphers, minVersion, maxVersion } = tls;
+  const { trustedCa, refusal } = tls;
   const server = createTlsServer({
-    cert: Buffer.from(tls.cert),
-    key: Buffer.from(tls.key),
-    ...(trustedCa && { ca: Buffer.from(trustedCa) }),
+    ...serverTlsOptions({ ...tls, ca: trustedCa }),
     requestCert: trustedCa !== undefined,
     rejectUnauthorized: tls.clientCertAuth,
     handshakeTimeout: handshakeMs,
     ALPNProtocols: [...protocols],
-    // A resumed session has lost the authorities that its client had shown: one that was revoked would not be seen.
-    secureOptions: constants.SSL_OP_NO_TICKET,
-    ecdhCurve: keyExchange(),
-    ...(ciphers !== undefined && { ciphers }),
-    ...(minVersion && { minVersion }),
-    ...(maxVersion && { maxVersion }),
   });
+  if (trustedCa !== undefined) trustIntermediateCas(server);
   limitKeyChanges(server);
   new Handshakes(server, systemClock, firstBytesMs);
   server.on('tlsClientError', (error, socket) => {

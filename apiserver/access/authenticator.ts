@@ -74,7 +74,6 @@ export class Authenticator {
 
   /** PEM: whose certificates count from now on. An authority may be in both. */
   trust(ofUsers: readonly string[], ofProxies: readonly string[]): void {
-    this.#frontProxy?.trust(ofProxies);
     this.#certificates.trust(ofUsers, ofProxies);
   }
 

@@ -1,36 +1,52 @@
-// Where the certificate of a connection comes from: signatures count, not names, and not what was trusted when it began.
+// Decides which CA bundle a client certificate belongs to. OpenSSL verifies the certificate against
+// the union of all bundles at the time of the handshake, which does not tell users from front
+// proxies and does not notice that a CA was removed afterwards.
 import { X509Certificate } from 'node:crypto';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 
-const chainMax = 8;
+const maxChainLength = 8;
 
-/** `unknown`: its chain does not say. */
-export function originOf(
-  socket: TLSSocket,
-  authorities: readonly X509Certificate[],
-): 'these' | 'others' | 'unknown' {
-  let at = socket.getPeerCertificate(true);
-  for (let length = 0; length < chainMax && isThere(at); length++) {
-    const certificate = new X509Certificate(at.raw);
-    if (authorities.some((authority) => isFrom(certificate, authority))) return 'these';
-    // The last one has signed itself.
-    if (isFrom(certificate, certificate)) return 'others';
-    const { issuerCertificate: issuer } = at;
-    if (!isThere(issuer) || !isFrom(certificate, new X509Certificate(issuer.raw))) return 'unknown';
-    at = issuer;
+/** Returns the client's certificate and its issuers, as far as each has signed the previous one. */
+export function verifiedChainOf(socket: TLSSocket, nowMs: number): readonly X509Certificate[] {
+  const chain: X509Certificate[] = [];
+  // Node.js returns an empty object, or nothing, where there is no certificate.
+  let link: Partial<DetailedPeerCertificate> | undefined = socket.getPeerCertificate(true);
+  while (link?.raw !== undefined && chain.length < maxChainLength) {
+    const certificate = new X509Certificate(link.raw);
+    const previous = chain.at(-1);
+    if (previous && !(certificate.ca && isIssuedBy(previous, certificate, nowMs))) break;
+    chain.push(certificate);
+    link = link.issuerCertificate === link ? undefined : link.issuerCertificate;
   }
-  return 'unknown';
+  return chain;
 }
 
-/** Node gives an object without members, or nothing, where there is no certificate. */
-const isThere = (certificate: Partial<DetailedPeerCertificate> | undefined): boolean =>
-  certificate?.raw !== undefined;
+/** Reports whether a chain leads to a bundle. As in Go, the bundle may hold the leaf itself. */
+export function leadsTo(
+  chain: readonly X509Certificate[],
+  bundle: readonly X509Certificate[],
+  nowMs: number,
+): boolean {
+  return bundle.some((anchor) => {
+    if (anchor.fingerprint256 === chain[0]?.fingerprint256) return true;
+    // An X.509 v1 root is self-signed and has no CA flag.
+    const canIssue = anchor.ca || anchor.checkIssued(anchor);
+    return canIssue && chain.some((certificate) => isIssuedBy(certificate, anchor, nowMs));
+  });
+}
 
-const isFrom = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
-  certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+const isIssuedBy = (
+  certificate: X509Certificate,
+  issuer: X509Certificate,
+  nowMs: number,
+): boolean =>
+  certificate.checkIssued(issuer) &&
+  Date.parse(issuer.validFrom) <= nowMs &&
+  nowMs <= Date.parse(issuer.validTo) &&
+  certificate.verify(issuer.publicKey);
 
-/** Each of a text with several. */
+/** Parses every certificate of a PEM bundle. */
 export const certificatesOf = (pem: string): readonly X509Certificate[] =>
-  (pem.match(oneCertificate) ?? []).map((one) => new X509Certificate(one));
+  (pem.match(pemCertificate) ?? []).map((block) => new X509Certificate(block));
 
-const oneCertificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+const pemCertificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;

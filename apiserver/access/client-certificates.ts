@@ -1,90 +1,98 @@
-// ClientCertificates: who a connection's certificate says its client is. A connection may outlive its certificate, and the trust in
-// who issued it: then it is nobody's any more.
+// Authenticates a connection by its client certificate. A connection can outlive its certificate
+// or the trust in its CA, and is rejected from then on.
+import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { UserInfo } from '../object/user-info.js';
 import { subjectNames, type SubjectNames } from '../pki/subject-names.js';
-import { certificatesOf, originOf } from './certificate-origin.js';
+import { certificatesOf, leadsTo, verifiedChainOf } from './certificate-origin.js';
 import type { FrontProxy } from './front-proxy.js';
 import { authenticated } from './implied-groups.js';
 
-/** `proxy`: its headers say for whom it speaks. */
 export type CertificateIdentity =
   | { readonly type: 'user'; readonly user: UserInfo }
   | { readonly type: 'anonymous' }
   | { readonly type: 'refused' }
   | ProxyIdentity;
 
+/** A front proxy, which names the user in request headers. */
 export interface ProxyIdentity {
   readonly type: 'proxy';
-  /** Who it is where its headers name nobody: users may have certificates of its authority, too. */
+  /** The identity when the headers name no user. One CA may issue both kinds of certificate. */
   readonly itself: Exclude<CertificateIdentity, ProxyIdentity>;
 }
 
-interface Known {
+interface CachedIdentity {
   readonly identity: CertificateIdentity;
-  readonly untilMs: number;
-  /** Of the authorities, since which it has not been looked at. */
-  readonly changes: number;
+  readonly expiresAtMs: number;
+  /** The generation of the CA bundles that the identity was checked against. */
+  readonly generation: number;
+}
+
+interface CaBundles {
+  readonly users: readonly X509Certificate[];
+  readonly proxies: readonly X509Certificate[];
 }
 
 const refused = { type: 'refused' } as const;
-const nobody = { type: 'anonymous' } as const;
+const anonymous = { type: 'anonymous' } as const;
 
 export class ClientCertificates {
   /** Reading a certificate costs more than the rest of a GET. */
-  readonly #known = new WeakMap<TLSSocket, Known>();
+  readonly #cache = new WeakMap<TLSSocket, CachedIdentity>();
   readonly #frontProxy: FrontProxy | undefined;
-  #ofUsers: readonly string[] = [];
-  #ofProxies: readonly string[] = [];
-  #changes = 0;
+  #userCas: readonly string[] = [];
+  #proxyCas: readonly string[] = [];
+  #parsed: CaBundles | undefined;
+  #generation = 0;
 
   constructor(frontProxy: FrontProxy | undefined) {
     this.#frontProxy = frontProxy;
   }
 
-  /** PEM: whose certificates count from now on, also on connections that are there. */
-  trust(ofUsers: readonly string[], ofProxies: readonly string[]): void {
-    const isSame = [this.#ofUsers, this.#ofProxies].join('|') === [ofUsers, ofProxies].join('|');
-    if (isSame && this.#changes > 0) return;
-    this.#ofUsers = ofUsers;
-    this.#ofProxies = ofProxies;
-    this.#changes += 1;
+  /** Replaces the PEM bundles. The change also applies to open connections. */
+  trust(userCas: readonly string[], proxyCas: readonly string[]): void {
+    const isSame = [this.#userCas, this.#proxyCas].join('|') === [userCas, proxyCas].join('|');
+    if (isSame && this.#generation > 0) return;
+    this.#userCas = userCas;
+    this.#proxyCas = proxyCas;
+    this.#parsed = undefined;
+    this.#generation += 1;
   }
 
-  /** `nowMs`: the system's time, by which certificates go. */
+  /** `nowMs` is the system time, because certificates do not follow a simulated clock. */
   identify(socket: TLSSocket, nowMs: number): CertificateIdentity {
-    let known = this.#known.get(socket);
-    if (known?.changes !== this.#changes) {
-      // Also one that says something for the first time may have begun under others.
-      const isBelieved =
-        this.#changes <= 1 || isFromOneOf(socket, [...this.#ofUsers, ...this.#ofProxies]);
-      known = { ...this.#read(socket, isBelieved), changes: this.#changes };
-      this.#known.set(socket, known);
+    let cached = this.#cache.get(socket);
+    if (cached?.generation !== this.#generation) {
+      cached = { ...this.#read(socket, nowMs), generation: this.#generation };
+      this.#cache.set(socket, cached);
     }
-    return nowMs > known.untilMs ? refused : known.identity;
+    return nowMs > cached.expiresAtMs ? refused : cached.identity;
   }
 
-  #read(socket: TLSSocket, isBelieved: boolean): Omit<Known, 'changes'> {
-    const { subject, valid_to: end, fingerprint256: digest } = socket.getPeerCertificate();
+  #read(socket: TLSSocket, nowMs: number): Omit<CachedIdentity, 'generation'> {
+    const { subject, valid_to: validTo, fingerprint256: digest } = socket.getPeerCertificate();
     const fields: unknown = subject;
     if (typeof fields !== 'object' || fields === null)
-      return { identity: nobody, untilMs: Number.MAX_VALUE };
-    const untilMs = Date.parse(end);
-    // The connection stands although the certificate is not the client CA's: the credentials are bad.
-    if (!socket.authorized || !isBelieved) return { identity: refused, untilMs };
+      return { identity: anonymous, expiresAtMs: Number.MAX_VALUE };
+    const expiresAtMs = Date.parse(validTo);
+    if (!socket.authorized) return { identity: refused, expiresAtMs };
     const names = subjectNames(fields);
-    const owner = this.#frontProxy?.ownerOf(socket) ?? 'user';
-    const isUsers = owner === 'user' || (owner === 'proxy' && isFromOneOf(socket, this.#ofUsers));
-    const itself = isUsers ? userOf(names, digest) : refused;
-    const isProxy = owner === 'proxy' && this.#frontProxy?.isAllowed(names.commonName) === true;
-    return { identity: isProxy ? { type: 'proxy', itself } : itself, untilMs };
+    // With one bundle that has never changed, the handshake has already decided.
+    if (this.#frontProxy === undefined && this.#generation <= 1)
+      return { identity: userOf(names, digest), expiresAtMs };
+    const { users, proxies } = (this.#parsed ??= {
+      users: this.#userCas.flatMap(certificatesOf),
+      proxies: this.#proxyCas.flatMap(certificatesOf),
+    });
+    const chain = verifiedChainOf(socket, nowMs);
+    const itself = leadsTo(chain, users, nowMs) ? userOf(names, digest) : refused;
+    const isProxy =
+      this.#frontProxy?.isAllowed(names.commonName) === true && leadsTo(chain, proxies, nowMs);
+    return { identity: isProxy ? { type: 'proxy', itself } : itself, expiresAtMs };
   }
 }
 
-const isFromOneOf = (socket: TLSSocket, authorities: readonly string[]): boolean =>
-  originOf(socket, authorities.flatMap(certificatesOf)) === 'these';
-
-/** CN is the user's name, every O a group (kube-apiserver's x509 CommonNameUserConversion). */
+/** As in kube-apiserver, the common name is the user name and each organization is a group. */
 function userOf(
   { commonName: name, organizations, uids }: SubjectNames,
   digest: string,

@@ -1,16 +1,10 @@
-// A proxy in front of this server says in headers who its callers are (--requestheader-*). It is believed for its client certificate,
-// which comes from an authority of its own: whoever has one of these is nobody by himself. Where users have theirs from the same
-// authority, the proxies' names are listed.
-import type { X509Certificate } from 'node:crypto';
-import type { TLSSocket } from 'node:tls';
+// Request header authentication (--requestheader-*). A front proxy authenticates with a client
+// certificate and names the user in headers.
 import type { UserInfo } from '../object/user-info.js';
-import { certificatesOf, originOf } from './certificate-origin.js';
 import { authenticated } from './implied-groups.js';
 
 export interface FrontProxyRules {
-  /** PEM of the authorities that its certificates come from. */
-  readonly authorities: readonly string[];
-  /** Common names; none: any. */
+  /** The common names that a proxy may have. An empty list allows any name. */
   readonly allowedNames: readonly string[];
   /** Names of headers, in lower case; of several the first that is there counts. */
   readonly userHeaders: readonly string[];
@@ -22,25 +16,11 @@ export interface FrontProxyRules {
 /** By names in lower case, repeated headers apart. */
 export type DistinctHeaders = Readonly<Record<string, string[] | undefined>>;
 
-const owners = { these: 'proxy', others: 'user', unknown: 'unknown' } as const;
-
 export class FrontProxy {
   readonly #rules: FrontProxyRules;
-  #authorities: readonly X509Certificate[];
 
   constructor(rules: FrontProxyRules) {
     this.#rules = rules;
-    this.#authorities = rules.authorities.flatMap(certificatesOf);
-  }
-
-  /** Whose certificate a connection has. One of unknown origin is to pass neither for a user's nor for a proxy's. */
-  ownerOf(socket: TLSSocket): 'proxy' | 'user' | 'unknown' {
-    return owners[originOf(socket, this.#authorities)];
-  }
-
-  /** PEM: others than before. */
-  trust(authorities: readonly string[]): void {
-    this.#authorities = authorities.flatMap(certificatesOf);
   }
 
   isAllowed(commonName: string): boolean {

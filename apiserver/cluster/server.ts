@@ -132,6 +132,9 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   const signIn = await openSignIn(config, ground);
   const proxy = frontProxyOf(config, credentials, pki);
   const authenticator = new Authenticator(tokens, accountTokens, proxy, signIn.judges);
+  // Users must be told from proxies as soon as the port is open.
+  const { clientAuthorities, proxyAuthorities } = credentials;
+  if (proxy) authenticator.trust([pki.authority, ...clientAuthorities], proxyAuthorities);
   const authorizers = await openAuthorizers(config.authorization, { ...ground, signal });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;
   const auditLog = await openAuditLog(config, ground);
@@ -190,7 +193,7 @@ function frontProxyOf(
   if (authorities.length === 0) return undefined;
   if (frontProxy.allowedNames.length === 0)
     refuseClientsAsProxies(authorities, [authority, ...clientAuthorities]);
-  return new FrontProxy({ ...frontProxy, authorities });
+  return new FrontProxy(frontProxy);
 }
 
 const openOwnPki = (config: Config): Promise<OwnPki> =>

@@ -12,6 +12,8 @@ import {
   Turnstile,
   withPipelining,
   type Clock,
+  serverTlsOptions,
+  trustIntermediateCas,
 } from '../../store/index.js';
 import type { KeyPair } from '../pki/certificates.js';
 import { refuseBrokenRequest, wholeHeadsOnly } from './broken-request.js';
@@ -24,7 +26,6 @@ import { writeReply } from './answers/respond.js';
 import { DeadlineQueue } from './stages/deadline-queue.js';
 import type { FailureLog } from './stages/report-failure.js';
 import { Slots } from './stages/slots.js';
-import { secretsOf } from './tls-secrets.js';
 import { answerUpgrades } from './upgrades.js';
 
 export interface ListenerConfig {
@@ -51,6 +52,9 @@ const closeGraceMs = 300;
 const sendingGraceMs = 2_000;
 const closeAgainMs = 50;
 
+const tlsOptionsOf = ({ key, certificate }: KeyPair, ca: readonly string[]): SecureContextOptions =>
+  serverTlsOptions({ key, cert: certificate, ca, minVersion: 'TLSv1.2' });
+
 export class Listener {
   readonly #server: Server;
   #secrets: SecureContextOptions;
@@ -72,7 +76,7 @@ export class Listener {
     clock: Clock,
   ) {
     this.#server = server;
-    this.#secrets = secretsOf(serving, clientAuthorities);
+    this.#secrets = tlsOptionsOf(serving, clientAuthorities);
     this.#sendingMaxMs = requestTimeoutMs;
     this.#sending = new DeadlineQueue(requestTimeoutMs);
     this.#clock = clock;
@@ -87,7 +91,7 @@ export class Listener {
   ): Promise<Listener> {
     const server = withPipelining(
       createServer({
-        ...secretsOf(config.serving, config.clientAuthorities),
+        ...tlsOptionsOf(config.serving, config.clientAuthorities),
         requestCert: true,
         // Who presents no certificate, or another's, may still have a token: authenticate decides.
         rejectUnauthorized: false,
@@ -101,6 +105,7 @@ export class Listener {
         ALPNProtocols: [...(config.http2StreamsMax > 0 ? ['h2'] : []), 'http/1.1'],
       }),
     );
+    trustIntermediateCas(server);
     server.maxConnections = config.connectionsMax;
     server.on('connection', askWhenSilent);
     const listener = new Listener(server, config, clock);
@@ -143,11 +148,12 @@ export class Listener {
 
   /** New connections are served with this certificate, and may show client certificates of these issuers. */
   secure(serving: KeyPair, clientAuthorities: readonly string[]): void {
-    const secrets = secretsOf(serving, clientAuthorities);
+    const secrets = tlsOptionsOf(serving, clientAuthorities);
     // OpenSSL reads all keys anew.
     if (isDeepStrictEqual(secrets, this.#secrets)) return;
     this.#secrets = secrets;
     this.#server.setSecureContext(secrets);
+    trustIntermediateCas(this.#server);
   }
 
   /**

@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
 import { createSecureContext } from 'node:tls';
+import { clientTlsOptions } from '../../store/index.js';
 import { misnamed } from './certificate-names.js';
 
 /** Whom to believe that it is the webhook. */
@@ -32,12 +33,9 @@ export class WebhookAgent extends Agent {
     super({
       keepAlive: true,
       // Made once: reading certificates takes longer than the rest of a connection.
-      // A bundle may hold the webhook's own certificate and no authority: Go trusts whatever is in it.
-      secureContext: createSecureContext({
-        ca: authorities,
-        allowPartialTrustChain: true,
-        ...(caller && { cert: caller.certificate, key: caller.key }),
-      }),
+      secureContext: createSecureContext(
+        clientTlsOptions({ ca: authorities, cert: caller?.certificate, key: caller?.key }),
+      ),
       // Addresses are no names for TLS.
       servername: names.find((name) => isIP(name) === 0) ?? '',
       rejectUnauthorized: !isTrusted,

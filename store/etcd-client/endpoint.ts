@@ -1,11 +1,13 @@
-// Endpoint: one etcd server's address and the connection to it. Connecting happens on demand and again by itself; a call
-// on an endpoint that cannot be reached fails at once, so that another can be tried.
+// The connection to one etcd server. It is opened on demand and reopens automatically. A call to an
+// unreachable endpoint fails at once, so that the caller can try another.
+import { checkServerIdentity, createSecureContext } from 'node:tls';
 import { Client, connectivityState, credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import type { Clock } from '../clock.js';
+import { clientTlsOptions, serverNameOf } from '../tls-options.js';
 
-/** PEM. */
+/** All values are PEM. */
 export interface EtcdClientTls {
-  /** Authorities that servers' certificates must come from; absent: those that Node knows. */
+  /** The CA bundle that verifies the servers. The default is Node.js's root CAs. */
   readonly ca?: Uint8Array;
   /** The client's own certificate and key. */
   readonly cert?: Uint8Array;
@@ -23,12 +25,16 @@ export class Endpoint {
   readonly client: Client;
   readonly #clock: Clock;
 
-  /** Throws TypeError for what is no URL. */
+  /** Throws a TypeError if the URL is invalid. */
   constructor(url: string, tls: EtcdClientTls | undefined, clock: Clock) {
     this.url = url;
     this.#clock = clock;
     const { target, isSecure } = parseEndpoint(url, tls !== undefined);
-    this.client = new Client(target, isSecure ? secured(tls) : credentials.createInsecure(), {
+    const address = ipAddressOf(target);
+    const security = isSecure ? tlsCredentials(tls, address) : credentials.createInsecure();
+    this.client = new Client(target, security, {
+      // grpc-js always sends an SNI name, and Node.js 26 rejects an IP address as one.
+      ...(address !== undefined && { 'grpc.ssl_target_name_override': 'etcd.invalid' }),
       'grpc.keepalive_time_ms': keepaliveMs,
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
       'grpc.initial_reconnect_backoff_ms': reconnectMs.min,
@@ -46,7 +52,7 @@ export class Endpoint {
     });
   }
 
-  /** Resolves when a call can be made or is known to fail at once; false: the connection takes too long. */
+  /** Resolves to true once connecting has succeeded or failed, and to false after a timeout. */
   async settled(): Promise<boolean> {
     const channel = this.client.getChannel();
     const deadline = this.#clock.now() + connectMaxMs;
@@ -67,10 +73,18 @@ export class Endpoint {
   }
 }
 
-function secured(tls: EtcdClientTls = {}): ChannelCredentials {
-  const pem = (bytes: Uint8Array | undefined): Buffer | null =>
-    bytes === undefined ? null : Buffer.from(bytes);
-  return credentials.createSsl(pem(tls.ca), pem(tls.key), pem(tls.cert));
+/** With an `address`, the certificate is checked against it and not against the SNI name. */
+function tlsCredentials(tls: EtcdClientTls = {}, address?: string): ChannelCredentials {
+  if ((tls.cert === undefined) !== (tls.key === undefined))
+    throw new Error('an etcd client certificate and its key must be given together');
+  return credentials.createFromSecureContext(createSecureContext(clientTlsOptions(tls)), {
+    checkServerIdentity: (host, certificate) => checkServerIdentity(address ?? host, certificate),
+  });
+}
+
+function ipAddressOf(target: string): string | undefined {
+  const host = /^dns:\[?(.+?)\]?:\d+$/.exec(target)?.[1];
+  return host !== undefined && serverNameOf(host) === '' ? host : undefined;
 }
 
 /** `http://host:port`, `https://…`, `host:port` (secure when there are TLS options), `unix://path`. */

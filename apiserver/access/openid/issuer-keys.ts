@@ -4,7 +4,7 @@
 import { Agent } from 'node:https';
 import { compactVerify, createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
 import type { JsonObject } from '../../object/kube-object.js';
-import { pause, type Clock } from '../../../store/index.js';
+import { clientTlsOptions, pause, type Clock } from '../../../store/index.js';
 import { fetchJson } from './fetch-json.js';
 import type { IssuerRules } from './issuer-rules.js';
 
@@ -33,7 +33,7 @@ export class IssuerKeys {
   constructor(issuer: IssuerRules, surroundings: Surroundings) {
     this.#issuer = issuer;
     this.#surroundings = surroundings;
-    this.#agent = new Agent({ ca: issuer.authority });
+    this.#agent = new Agent(clientTlsOptions({ ca: issuer.authority }));
     surroundings.signal.addEventListener('abort', () => {
       this.#agent.destroy();
     });

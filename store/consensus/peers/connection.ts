@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
-import { connect as connectPlain, isIP, type Socket } from 'node:net';
+import { connect as connectPlain, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import {
   checkServerIdentity as checkIdentity,
@@ -13,6 +13,7 @@ import {
 } from 'node:tls';
 import type { Clock } from '../../clock.js';
 import type { TlsRules } from '../../listen.js';
+import { clientTlsOptions, serverNameOf } from '../../tls-options.js';
 
 /** PEM. */
 export interface PeerTls extends TlsRules {
@@ -148,17 +149,12 @@ function socketTo(url: string, tls: Partial<PeerTls> = {}): Socket {
   const [scheme = '', address = ''] = url.split('://', 2);
   const place = scheme.startsWith('unix') ? { path: address } : hostAndPort(new URL(url));
   if (scheme !== 'https' && scheme !== 'unixs') return connectPlain(place);
-  const { ca, key, cert, ciphers, minVersion, maxVersion, refusal, trustsAnyone } = tls;
+  const { refusal, trustsAnyone } = tls;
   return connectTls({
     ...place,
-    ...('host' in place && isIP(place.host) === 0 && { servername: place.host }),
+    ...('host' in place && { servername: serverNameOf(place.host) }),
     ALPNProtocols: ['h2'],
-    ...(ca && { ca }),
-    ...(key && { key }),
-    ...(cert && { cert }),
-    ...(ciphers !== undefined && { ciphers }),
-    ...(minVersion && { minVersion }),
-    ...(maxVersion && { maxVersion }),
+    ...clientTlsOptions(tls),
     rejectUnauthorized: trustsAnyone !== true,
     // The other side must be who it says, and welcome by the same rules as those who come here.
     checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {

@@ -11,6 +11,7 @@ import {
   type KeyPair,
 } from '../../../apiserver/pki/certificates.js';
 import { systemTimeMs } from '../../../store/index.js';
+import * as hierarchy from '../../support/ca-hierarchy.js';
 import { credentialsOf, start } from '../../support/cluster-in-process.js';
 import { createIntermediate } from '../../support/intermediate-authority.js';
 
@@ -144,7 +145,7 @@ it('is no user whose authority is known by another, also when he comes again', a
   for (let times = 0; times < 3; times++) expect(await whoIs(shown, masters, open)).toEqual(seen);
 });
 
-it('is nobody who shows a forged authority with his certificate', async () => {
+it('does not take a user for a proxy when the user presents a forged CA', async () => {
   const users = createAuthority('users', validity);
   const user = createClientCertificate(users, 'users', { commonName: 'eve' }, validity);
   const forged = createIntermediate('users', { ...users, commonName: 'elsewhere' }, validity);
@@ -153,5 +154,49 @@ it('is nobody who shows a forged authority with his certificate', async () => {
   const open = await start({ clientCaFile, requestheaderClientCaFile: join(folder, 'ca.crt') });
   const shown = { cert: user.certificate + forged.certificate, key: user.key };
   const masters = { 'X-Remote-User': 'root', 'X-Remote-Group': 'system:masters' };
-  expect((await whoIs(shown, masters, open)).code).toBe(401);
+  expect((await whoIs(shown, masters, open)).user).toMatchObject({ username: 'eve' });
+});
+
+async function startTrusting(userCa, proxyCa) {
+  const clientCaFile = join(folder, 'user-bundle.crt');
+  const requestheaderClientCaFile = join(folder, 'proxy-bundle.crt');
+  await writeFile(clientCaFile, userCa);
+  await writeFile(requestheaderClientCaFile, proxyCa ?? '');
+  const server = await start({ clientCaFile, ...(proxyCa && { requestheaderClientCaFile }) });
+  return async (cert, key) => {
+    const { code, user } = await whoIs({ cert, key }, ada, server);
+    return user?.username ?? code;
+  };
+}
+
+it.each([
+  ['no front proxy', undefined, 401],
+  ['a front proxy under the sibling CA', hierarchy.sibling.certificate, 'ada'],
+])('trusts only the clients of an intermediate CA, with %s', async (_name, proxyCa, ofSibling) => {
+  const { clientOf, root, sibling, team } = hierarchy;
+  const identify = await startTrusting(team.certificate, proxyCa);
+  for (const [ca, expected] of [
+    [team, 'bob'],
+    [sibling, ofSibling],
+    [root, 401],
+  ]) {
+    const { cert, chain, key } = clientOf(ca);
+    expect([await identify(cert, key), await identify(chain, key)]).toEqual([expected, expected]);
+  }
+});
+
+it('trusts a client certificate that is in the bundle, but nothing that it has signed', async () => {
+  const { cert, key } = hierarchy.clientOf(hierarchy.team);
+  const identify = await startTrusting(cert, authority.certificate);
+  expect(await identify(cert, key)).toBe('bob');
+  const signed = hierarchy.clientOf({ certificate: cert, key, commonName: 'bob' }, 'eve');
+  expect(await identify(signed.chain, signed.key)).toBe(401);
+});
+
+it('rejects the clients of an expired intermediate CA', async () => {
+  const past = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2021, 0) };
+  const expired = { ...createIntermediate('old', hierarchy.root, past), commonName: 'old' };
+  const identify = await startTrusting(expired.certificate);
+  const { cert, key } = hierarchy.clientOf(expired);
+  expect(await identify(cert, key)).toBe(401);
 });
