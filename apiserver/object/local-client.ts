@@ -94,6 +94,11 @@ export interface WriteOptions extends CallOptions {
   readonly fieldValidation?: 'Ignore' | 'Warn' | 'Strict' | undefined;
 }
 
+export interface SubresourceOptions {
+  /** Addresses a subresource of the object, such as `status`, instead of the object itself. */
+  readonly subresource?: string | undefined;
+}
+
 export interface PatchOptions extends WriteOptions {
   /** A list is a JSON patch, everything else a merge patch unless this says otherwise. */
   readonly type?: 'json' | 'merge' | 'strategic' | undefined;
@@ -104,10 +109,7 @@ export interface ApplyOptions extends WriteOptions {
   readonly force?: boolean | undefined;
 }
 
-export interface ChangeOptions extends WriteOptions {
-  /** Where it is written, /status for one. */
-  readonly subresource?: string | undefined;
-}
+export interface ChangeOptions extends WriteOptions, SubresourceOptions {}
 
 export interface DeleteOptions extends CallOptions {
   readonly dryRun?: boolean | undefined;
@@ -130,7 +132,10 @@ export interface Subresource {
 }
 
 export interface LocalClient {
-  get<T = KubeObject>(ref: ObjectRef, options?: GetOptions): Promise<Stored<T>>;
+  get<T = KubeObject>(
+    ref: ObjectRef,
+    options?: GetOptions & SubresourceOptions,
+  ): Promise<Stored<T>>;
   list<T = KubeObject>(kind: KindRef, options?: ListOptions): Promise<ObjectList<T>>;
   /**
    * Without a resourceVersion the objects there are come first, as ADDED. It begins with the first event that is asked for
@@ -139,8 +144,15 @@ export interface LocalClient {
   watch<T = KubeObject>(kind: KindRef, options?: WatchOptions): AsyncIterable<WatchEvent<T>>;
   create<T extends ObjectLike>(object: T, options?: WriteOptions): Promise<Stored<T>>;
   /** With its resourceVersion it is refused (409) when somebody else has written since. */
-  update<T extends ObjectLike>(object: T, options?: WriteOptions): Promise<Stored<T>>;
-  patch<T = KubeObject>(ref: ObjectRef, patch: object, options?: PatchOptions): Promise<Stored<T>>;
+  update<T extends ObjectLike>(
+    object: T,
+    options?: WriteOptions & SubresourceOptions,
+  ): Promise<Stored<T>>;
+  patch<T = KubeObject>(
+    ref: ObjectRef,
+    patch: object,
+    options?: PatchOptions & SubresourceOptions,
+  ): Promise<Stored<T>>;
   /**
    * Reads the object, lets `change` change it and writes it, again with the newer one when somebody else was faster.
    * `change` may return a whole new object instead, or false to leave it as it is; what it promises is waited for.
@@ -151,7 +163,10 @@ export interface LocalClient {
     options?: ChangeOptions,
   ): Promise<Stored<T>>;
   /** Server-side apply: creates the object or changes what the configuration says. */
-  apply<T extends ObjectLike>(configuration: T, options?: ApplyOptions): Promise<Stored<T>>;
+  apply<T extends ObjectLike>(
+    configuration: T,
+    options?: ApplyOptions & SubresourceOptions,
+  ): Promise<Stored<T>>;
   /** The object as it still is when finalizers or a grace period hold it; undefined: it is gone. */
   delete<T = KubeObject>(ref: ObjectRef, options?: DeleteOptions): Promise<Stored<T> | undefined>;
   /** What was there. */

@@ -21,6 +21,7 @@ import type {
   Selectors,
   Stored,
   Subresource,
+  SubresourceOptions,
   WatchEvent,
   WatchOptions,
   WriteOptions,
@@ -36,6 +37,7 @@ import { follow, objectOf } from './local-watch.js';
 import type { ReplyEntry, RestCall, RestReply } from './rest-call.js';
 import { placeOf, type RestDeps } from './rest-deps.js';
 import { RestHandler } from './rest-handler.js';
+import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';
 import { mediaTypes, type PatchType } from './verbs/patch.js';
 
 export interface ClientOptions {
@@ -88,41 +90,56 @@ class Client implements LocalClient {
     this.#tellWarning = tellWarning;
   }
 
-  async get<T>(ref: ObjectRef, options: GetOptions = {}): Promise<Stored<T>> {
-    return this.#object('get', this.#one(ref), { options });
+  async get<T>(ref: ObjectRef, options: GetOptions & SubresourceOptions = {}): Promise<Stored<T>> {
+    warnAboutUnknownOptions('get', options);
+    return this.#object('get', this.#one(ref, options), { options });
   }
 
   async list<T>(kind: KindRef, options: ListOptions = {}): Promise<ObjectList<T>> {
+    warnAboutUnknownOptions('list', options);
     const target = this.#in(kind);
     return listOf(target.resource, await this.#ask('list', target, { options }));
   }
 
   async *watch<T>(kind: KindRef, options: WatchOptions = {}): AsyncGenerator<WatchEvent<T>> {
+    warnAboutUnknownOptions('watch', options);
     const reply = await this.#ask('watch', this.#in(kind), { options });
     if (reply.type === 'watch') yield* follow<T>(reply.start, options.signal);
   }
 
   async create<T extends ObjectLike>(object: T, options: WriteOptions = {}): Promise<Stored<T>> {
+    warnAboutUnknownOptions('create', options);
     const target = { ...this.#one(object), name: undefined };
     return this.#object('create', target, { options, value: valueOf(object) });
   }
 
-  async update<T extends ObjectLike>(object: T, options: WriteOptions = {}): Promise<Stored<T>> {
-    return this.#object('update', this.#one(object), { options, value: valueOf(object) });
+  async update<T extends ObjectLike>(
+    object: T,
+    options: WriteOptions & SubresourceOptions = {},
+  ): Promise<Stored<T>> {
+    warnAboutUnknownOptions('update', options);
+    return this.#object('update', this.#one(object, options), { options, value: valueOf(object) });
   }
 
-  async patch<T>(ref: ObjectRef, patch: object, options: PatchOptions = {}): Promise<Stored<T>> {
-    return this.#patch(this.#one(ref), patch, options);
+  async patch<T>(
+    ref: ObjectRef,
+    patch: object,
+    options: PatchOptions & SubresourceOptions = {},
+  ): Promise<Stored<T>> {
+    warnAboutUnknownOptions('patch', options);
+    return this.#patch(this.#one(ref, options), patch, options);
   }
 
   async change<T>(
     ref: ObjectRef,
     change: (object: Stored<T>) => unknown,
-    { subresource, ...options }: ChangeOptions = {},
+    options: ChangeOptions = {},
   ): Promise<Stored<T>> {
-    const target = this.#one(ref);
+    warnAboutUnknownOptions('change', options);
     const { signal } = options;
-    const place = subresource === undefined ? target : { ...target, subresource };
+    const place = this.#one(ref, options);
+    // The scale subresource reads and writes a Scale. The others take the whole object.
+    const target = place.subresource === 'scale' ? place : this.#one(ref);
     const { key } = placeOf(this.#rest, target.resource, target.namespace, target.name ?? '');
     return this.#rest.objects.inTurn(async (turn) => {
       await turn.comeAfter(key);
@@ -163,11 +180,16 @@ class Client implements LocalClient {
     }
   }
 
-  async apply<T extends ObjectLike>(object: T, options: ApplyOptions = {}): Promise<Stored<T>> {
-    return this.#apply(this.#one(object), object, options);
+  async apply<T extends ObjectLike>(
+    object: T,
+    options: ApplyOptions & SubresourceOptions = {},
+  ): Promise<Stored<T>> {
+    warnAboutUnknownOptions('apply', options);
+    return this.#apply(this.#one(object, options), object, options);
   }
 
   async delete<T>(ref: ObjectRef, options: DeleteOptions = {}): Promise<Stored<T> | undefined> {
+    warnAboutUnknownOptions('delete', options);
     const reply = await this.#ask('delete', this.#one(ref), deletion(options));
     return reply.type === 'object' && reply.isGone !== true ? objectOf(reply.entry) : undefined;
   }
@@ -176,6 +198,7 @@ class Client implements LocalClient {
     kind: KindRef,
     { labelSelector, fieldSelector, ...options }: DeleteOptions & Selectors = {},
   ): Promise<ObjectList<T>> {
+    warnAboutUnknownOptions('deleteCollection', options);
     const target = this.#in(kind, 'default');
     const parameters = { labelSelector, fieldSelector };
     const sent = { ...deletion(options), parameters };
@@ -183,15 +206,18 @@ class Client implements LocalClient {
   }
 
   subresource(ref: ObjectRef, subresource: string): Subresource {
-    const target = (): Target => ({ ...this.#one(ref), subresource });
+    const target = (method: ClientMethod, options: CallOptions): Target => {
+      warnAboutUnknownOptions(method, options);
+      return this.#one(ref, { subresource });
+    };
     return {
-      get: async (options = {}) => this.#object('get', target(), { options }),
+      get: async (options = {}) => this.#object('get', target('get', options), { options }),
       create: async (body, options = {}) =>
-        this.#object('create', target(), { options, value: valueOf(body) }),
+        this.#object('create', target('create', options), { options, value: valueOf(body) }),
       update: async (object, options = {}) =>
-        this.#object('update', target(), { options, value: valueOf(object) }),
-      patch: async (patch, options = {}) => this.#patch(target(), patch, options),
-      apply: async (object, options = {}) => this.#apply(target(), object, options),
+        this.#object('update', target('update', options), { options, value: valueOf(object) }),
+      patch: async (patch, options = {}) => this.#patch(target('patch', options), patch, options),
+      apply: async (object, options = {}) => this.#apply(target('apply', options), object, options),
     };
   }
 
@@ -265,8 +291,9 @@ class Client implements LocalClient {
     };
   }
 
-  #one(ref: ObjectRef): Target {
-    return targetOf(this.#rest.catalog, ref);
+  #one(ref: ObjectRef, { subresource = '' }: SubresourceOptions = {}): Target {
+    const target = targetOf(this.#rest.catalog, ref);
+    return subresource === '' ? target : { ...target, subresource };
   }
 
   #in(kind: KindRef, byDefault?: string): Target {
@@ -306,9 +333,13 @@ const neverAborted = new AbortController().signal;
 const noBody = new Uint8Array();
 const noQuery = new URLSearchParams();
 
+/** Also accepts the API's own spellings, `'All'` and `['All']`, which must never cause a write. */
+const isDryRun = (option: unknown): boolean =>
+  option === true || option === 'All' || (Array.isArray(option) && option.includes('All'));
+
 /** The options by their names in the API. */
 function queryOf({ dryRun, ...others }: Readonly<Record<string, unknown>>): URLSearchParams {
-  const given = Object.entries(dryRun === true ? { ...others, dryRun: 'All' } : others)
+  const given = Object.entries(isDryRun(dryRun) ? { ...others, dryRun: 'All' } : others)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]): [string, string] => [name, String(value)]);
   return given.length === 0 ? noQuery : new URLSearchParams(given);
@@ -316,7 +347,7 @@ function queryOf({ dryRun, ...others }: Readonly<Record<string, unknown>>): URLS
 
 /** A DeleteOptions object is what its fields are sent in. */
 function deletion({ signal, onWarning, dryRun, preconditions, ...options }: DeleteOptions): Sent {
-  const isDry = dryRun === true ? { dryRun: ['All'] } : {};
+  const isDry = isDryRun(dryRun) ? { dryRun: ['All'] } : {};
   return {
     options: { signal, onWarning },
     value: valueOf({ ...options, ...isDry, preconditions }),
