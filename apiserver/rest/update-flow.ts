@@ -37,7 +37,8 @@ export interface UpdateRules {
   readonly viewOf?: (next: KubeObject, old: KubeObject) => AdmissionView;
   /** Main endpoint only: status stays, addresses are allocated, the kind may warn. */
   readonly isMain: boolean;
-  readonly ownership: 'record' | 'applied';
+  /** `applied`: managedFields are already up to date. `none`: the write changes no ownership. */
+  readonly ownership: 'record' | 'applied' | 'none';
   /** True: the generation stays, whatever changes. */
   readonly countsNothing?: boolean;
 }
@@ -70,7 +71,7 @@ export async function updateObject(
   carryMetadata(next, old);
   keepOthers(write, next, old, rules);
   if (rules.ownership === 'record') await turns.run(recordWrite(write, old, next));
-  await settleOtherVersions(write, old, next, rules.ownership);
+  if (rules.ownership !== 'none') await settleOtherVersions(write, old, next, rules.ownership);
   await turns.next();
   const guards = [...(await guardsOf(call, old)), ...definitionGuards(rest, resource)];
   const view = rules.viewOf?.(next, old);

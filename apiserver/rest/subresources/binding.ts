@@ -27,7 +27,7 @@ const rules: UpdateRules = {
   isolate: () => undefined,
   validate: () => [],
   isMain: false,
-  ownership: 'record',
+  ownership: 'none',
   countsNothing: true,
 };
 

@@ -1,5 +1,5 @@
 // The local client: what a test of a controller does with it, and that it is refused what a request would be.
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Authorizer } from '../../../apiserver/access/authorizer.js';
 import type { LocalClient } from '../../../apiserver/object/local-client.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
@@ -249,4 +249,76 @@ describe('refusals', () => {
       'strict decoding',
     );
   });
+});
+
+describe('the subresource option', () => {
+  const status = { subresource: 'status' };
+
+  it('writes the status through patch, update and apply', async () => {
+    await client.create(pod);
+    const patched = await client.patch(pod, { status: { message: 'patched' } }, status);
+    expect(patched).toHaveProperty('status.message', 'patched');
+    const updated = await client.update({ ...patched, status: { message: 'updated' } }, status);
+    expect(updated).toHaveProperty('status.message', 'updated');
+    const applied = await client.apply({ ...pod, status: { reason: 'Applied' } }, status);
+    expect(applied).toHaveProperty('status.reason', 'Applied');
+  });
+
+  it('reads and changes a Scale', async () => {
+    const labels = { app: 'web' };
+    const deployment = await client.create({
+      ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' } },
+      spec: { selector: { matchLabels: labels }, template: { ...pod, metadata: { labels } } },
+    });
+    const scale = { subresource: 'scale' };
+    await client.change(deployment, (object) => (object.spec.replicas = 3), scale);
+    expect(await client.get(deployment, scale)).toMatchObject({
+      kind: 'Scale',
+      spec: { replicas: 3 },
+    });
+  });
+
+  it('is rejected with 404 when the subresource does not exist', async () => {
+    await client.create(pod);
+    await expect(client.patch(pod, {}, { subresource: 'stats' })).rejects.toMatchObject({
+      code: 404,
+    });
+  });
+});
+
+describe('an unknown option', () => {
+  it('reaches onWarning on every call and the process once', async () => {
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const warnings: string[] = [];
+    const options = { labelselector: 'a=b', onWarning: (text: string) => warnings.push(text) };
+    await client.list(configMaps, options);
+    await client.list(configMaps, options);
+    const message = 'client.list() ignores the unknown option "labelselector"';
+    expect(warnings).toEqual([message, message]);
+    expect(emitWarning.mock.calls.map(([text]) => text)).toEqual([message]);
+    emitWarning.mockRestore();
+  });
+});
+
+it.each([true, 'All', ['All']].map((value) => [value]))(
+  'dryRun: %j writes nothing',
+  async (dryRun) => {
+    await client.create(map('dry', {}), { dryRun });
+    expect((await client.list(configMaps)).items).toEqual([]);
+  },
+);
+
+it('a binding changes no field ownership', async () => {
+  const created = await client.create(pod);
+  const binding = { metadata: { name: 'web', annotations: { a: 'b' } }, target: { name: 'node' } };
+  await client.subresource(pod, 'binding').create(binding);
+  const bound = await client.get(pod);
+  expect(bound).toHaveProperty('spec.nodeName', 'node');
+  expect(bound.metadata.managedFields).toEqual(created.metadata.managedFields);
+  const conditions = [
+    { type: 'PodScheduled', status: 'True', lastTransitionTime: '2030-01-01T00:00:00Z' },
+  ];
+  const options = { subresource: 'status', fieldManager: 'kubelet' };
+  const applied = await client.apply({ ...pod, status: { conditions } }, options);
+  expect(applied).toMatchObject({ status: { conditions } });
 });
