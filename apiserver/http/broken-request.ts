@@ -3,6 +3,7 @@
 // moment, because closing on unread bytes resets the connection and the client would never see the answer.
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../../store/index.js';
 import type { HttpResponse } from './exchange.js';
@@ -59,7 +60,10 @@ export function refuseBrokenRequest(
     finish(plain, clock, '400 Bad Request', 'Client sent an HTTP request to an HTTPS server.\n');
     return;
   }
-  if (answer?.headersSent === true || !socket.writable || withoutAnswer.has(code)) {
+  // Go's connection pool opens spare connections. It could take a 408 on one of them as the
+  // response to the request that it is about to send.
+  const isUnused = socket instanceof Socket && socket.bytesRead === 0;
+  if (answer?.headersSent === true || !socket.writable || withoutAnswer.has(code) || isUnused) {
     socket.destroy();
     return;
   }

@@ -1,4 +1,5 @@
 // What is answered on a connection that brought no request. With real clients: test/e2e/broken-requests.test.ts.
+import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { expect, it } from '@jest/globals';
 import { refuseBrokenRequest } from '../../../apiserver/http/broken-request.js';
@@ -26,4 +27,11 @@ it.each([
   );
   expect(written.split('\r\n')[0]).toBe(answer);
   expect(socket.destroyed).toBe(answer === '');
+});
+
+it('closes a connection that was never used without a response', () => {
+  const socket = new Socket();
+  const timeout = Object.assign(new Error('timeout'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' });
+  refuseBrokenRequest(timeout, socket, new ManualClock(), undefined);
+  expect([socket.destroyed, socket.writableEnded]).toEqual([true, false]);
 });
