@@ -19,17 +19,32 @@ const quote = 0x22;
 const backslash = 0x5c;
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
+/** A whole number that was written with a fraction or an exponent, such as `45.0` or `8e1`. */
+export interface WholeFloat {
+  readonly path: readonly (string | number)[];
+  readonly literal: string;
+}
+
+const maxWholeFloats = 1_000;
+
 export class JsonParser {
   readonly #text: string;
   readonly #depthMax: number;
   readonly #onDuplicate: ((path: string) => void) | undefined;
+  readonly #wholeFloats: WholeFloat[] | undefined;
   readonly #path: (string | number)[] = [];
   #at = 0;
   #depth = 0;
   #duplicates = 0;
   #toldLength = 0;
 
-  constructor(text: string, depthMax: number, onDuplicate: ((path: string) => void) | undefined) {
+  constructor(
+    text: string,
+    depthMax: number,
+    onDuplicate: ((path: string) => void) | undefined,
+    wholeFloats?: WholeFloat[],
+  ) {
+    this.#wholeFloats = wholeFloats;
     this.#text = text;
     this.#depthMax = depthMax;
     this.#onDuplicate = onDuplicate;
@@ -173,6 +188,9 @@ export class JsonParser {
     }
     const literal = text.slice(start, this.#at);
     const value = isInteger ? integerFromText(literal) : Number(literal);
+    const floats = isInteger ? undefined : this.#wholeFloats;
+    if (floats !== undefined && floats.length < maxWholeFloats && Number.isInteger(value))
+      floats.push({ path: this.#path.slice(0, this.#depth), literal });
     if (typeof value === 'bigint' || Number.isFinite(value)) return value;
     throw new JsonSyntaxError(
       `json: cannot unmarshal number ${literal} into Go value of type float64`,

@@ -2,12 +2,13 @@
 // other, nesting is bounded. parseJson takes the engine's parser whenever that one cannot lose anything.
 import { endOfString } from './json-escape.js';
 import { setKey } from './json-key.js';
-import { JsonParser } from './json-parser.js';
+import { JsonParser, type WholeFloat } from './json-parser.js';
 import { JsonSyntaxError } from './json-syntax-error.js';
 import type { Json, JsonObject } from './kube-object.js';
 
 export { setKey } from './json-key.js';
 export { integerFromText } from './json-number.js';
+export type { WholeFloat } from './json-parser.js';
 export { JsonSyntaxError } from './json-syntax-error.js';
 
 /** Deeper documents are refused: a limit far above any manifest and far below the call stack's. */
@@ -20,6 +21,8 @@ export interface ParseOptions {
   readonly depthMax?: number;
   /** Called for repeated keys, the first 1000 times, with its full path (`spec.containers[0].name`). The last value wins. */
   readonly onDuplicate?: (path: string) => void;
+  /** Receives the first 1,000 numbers like `45.0`, which the result cannot tell from integers. */
+  readonly wholeFloats?: WholeFloat[];
 }
 
 // What JSON.parse would lose: digits beyond a double's, half surrogate pairs, exponents that overflow. An exponent ends its number:
@@ -29,7 +32,9 @@ const lossy = /\d{16}|\\u[dD][89a-fA-F]|\d[eE]\+?\d{3,}(?:[\s,\]}]|$)/;
 /** Throws JsonSyntaxError. */
 export function parseJson(text: string, options: ParseOptions = {}): Json {
   const depthMax = options.depthMax ?? jsonDepthMax;
-  if (options.onDuplicate === undefined && !lossy.test(text) && isShallow(text, depthMax)) {
+  const { onDuplicate, wholeFloats } = options;
+  const isPlain = onDuplicate === undefined && wholeFloats === undefined;
+  if (isPlain && !lossy.test(text) && isShallow(text, depthMax)) {
     try {
       // JSON.parse is declared to return any.
       return JSON.parse(text) as Json;
@@ -37,7 +42,7 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
       // Parsed again below for an error in the expected words.
     }
   }
-  return new JsonParser(text, depthMax, options.onDuplicate).parse();
+  return new JsonParser(text, depthMax, onDuplicate, wholeFloats).parse();
 }
 
 /**

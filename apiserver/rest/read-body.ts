@@ -1,7 +1,7 @@
 // From a request's body to an object of the expected kind that agrees with the URL: decoded, typed, unknown
 // fields dealt with, defaulted. Every disagreement is a 400 in upstream's words.
 import { badRequest } from '../object/api-error.js';
-import { cloneJson } from '../object/json.js';
+import { cloneJson, type WholeFloat } from '../object/json.js';
 import {
   isJsonObject,
   type GroupVersionKind,
@@ -41,10 +41,10 @@ export async function readBody(
   const turns = new Turns(sizeOf(call), call);
   if (turns.isLarge) await turns.next();
   refuseUnstorableText(call.body, call.contentType);
-  const { value, duplicates } = await decodeCall(call, kind.gvk.kind);
+  const { value, duplicates, wholeFloats } = await decodeCall(call, kind.gvk.kind);
   if (turns.isLarge) await turns.next();
   refuseUnstorable(value, call.body.length);
-  const untyped = { value, duplicates, fieldValidation };
+  const untyped = { value, duplicates, wholeFloats, fieldValidation };
   const object = turns.isLarge
     ? await turns.run(typedInSteps(rest, call, kind, untyped))
     : typed(rest, call, kind, untyped);
@@ -66,6 +66,7 @@ export async function decodeCall(call: RestCall, kind: string): Promise<Decoded<
 export interface Untyped {
   readonly value: JsonObject;
   readonly duplicates: readonly string[];
+  readonly wholeFloats?: readonly WholeFloat[] | undefined;
   readonly fieldValidation: FieldValidation;
   /** As ReadOptions has it. */
   readonly keepsNulls?: boolean;
@@ -103,8 +104,8 @@ const readOptions = (
   { types, validator }: RestDeps,
   { warn }: RestCall,
   kind: BodyKind,
-  { fieldValidation, keepsNulls }: Untyped,
-): ReadOptions => ({ ...kind, fieldValidation, keepsNulls, warn, types, validator });
+  { fieldValidation, keepsNulls, wholeFloats }: Untyped,
+): ReadOptions => ({ ...kind, fieldValidation, keepsNulls, wholeFloats, warn, types, validator });
 
 /** Fills in the URL's namespace; refuses another one. */
 export function settleNamespace({ resource, namespace }: RestCall, object: KubeObject): void {

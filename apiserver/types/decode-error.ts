@@ -1,5 +1,6 @@
 // decodeProblem: what Go's JSON decoder would say of an object that does not fit its type, with its precedence: a
 // failing UnmarshalJSON (quantities, times) ends decoding and is reported, else the first misfit in document order.
+import type { WholeFloat } from '../object/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
 import { quantityError, quantityText } from '../object/quantity.js';
 import { timeError } from '../object/time.js';
@@ -23,6 +24,27 @@ export function memberProblem(
   const walk = new DecodeWalk();
   walk.member(object[name], name, field.type, goType);
   return walk.fatal ?? walk.saved;
+}
+
+/** Go's decoder rejects `45.0` in an integer field. Returns its message, or undefined. */
+export function wholeFloatProblem({ path, literal }: WholeFloat, root: Type): string | undefined {
+  let type: Type | undefined = root;
+  let struct = '';
+  const fields: string[] = [];
+  for (const step of path) {
+    const parent: Type = type.objectsAs ?? type;
+    if (parent.leaf !== undefined) return undefined;
+    if (typeof step === 'number') type = parent.list?.item;
+    else if (parent.map?.isStruct === true) {
+      struct = parent.goType.slice(parent.goType.lastIndexOf('.') + 1);
+      fields.push(step);
+      type = parent.map.fields.get(step)?.type;
+    } else type = parent.map?.others;
+    if (type === undefined) return undefined;
+  }
+  const goType = type.leaf === 'int-or-string' ? 'int32' : type.leaf;
+  if (goType !== 'int32' && goType !== 'int64') return undefined;
+  return `json: cannot unmarshal number ${literal} into Go struct field ${struct}.${fields.join('.')} of type ${goType}`;
 }
 
 const int32Min = -(2 ** 31);
@@ -113,12 +135,17 @@ class DecodeWalk {
     }
   }
 
-  #integer(value: Json, kind: 'int32' | 'int64'): void {
+  #integer(value: Json, kind: IntegerKind): void {
     if (typeof value !== 'number' && typeof value !== 'bigint') this.#misfit(describe(value), kind);
     else if (!isInteger(value, kind)) this.#misfit(`number ${value}`, kind);
   }
 
+  /** Go decodes `[]byte` from a base64 string or from an array of numbers. */
   #bytes(value: Json, goType: string): void {
+    if (Array.isArray(value)) {
+      for (const item of value) if (item !== null) this.#integer(item, 'uint8');
+      return;
+    }
     if (typeof value !== 'string') {
       this.#misfit(describe(value), goType);
       return;
@@ -139,7 +166,10 @@ class DecodeWalk {
   }
 }
 
-function isInteger(value: number | bigint, kind: 'int32' | 'int64'): boolean {
+type IntegerKind = 'uint8' | 'int32' | 'int64';
+
+function isInteger(value: number | bigint, kind: IntegerKind): boolean {
+  if (kind === 'uint8') return Number.isInteger(value) && value >= 0 && value <= 255;
   if (kind === 'int32')
     return Number.isInteger(value) && Number(value) >= int32Min && Number(value) <= int32Max;
   if (typeof value === 'bigint') return value >= int64Min && value <= int64Max;

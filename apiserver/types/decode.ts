@@ -1,7 +1,7 @@
 // From a request's bytes to JSON: media type, text encoding, syntax. Whether the value fits its kind is
 // read-object.ts' matter.
 import { badRequest, unsupportedMediaType, type ApiError } from '../object/api-error.js';
-import { JsonSyntaxError, parseJson } from '../object/json.js';
+import { JsonSyntaxError, parseJson, type WholeFloat } from '../object/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
 import { parseYaml, YamlSyntaxError } from '../object/yaml.js';
 import { repeatedText } from './prune.js';
@@ -10,6 +10,8 @@ export interface Decoded<T extends Json = Json> {
   readonly value: T;
   /** Finished sentences about repeated keys, for warnings and strict errors. */
   readonly duplicates: string[];
+  /** Only JSON has them: the conversion from YAML turns `45.0` into `45`. */
+  readonly wholeFloats?: readonly WholeFloat[];
 }
 
 export const bodyMediaTypes: readonly string[] = ['application/json', 'application/yaml'];
@@ -30,12 +32,9 @@ export function decodeBody(bytes: Uint8Array, mediaType: string, kind = ''): Dec
 }
 
 /** Of what was read from `bytes`. Throws ApiError (400) when it is something else. */
-export function objectIn(
-  { value, duplicates }: Decoded,
-  bytes: Uint8Array,
-  kind: string,
-): Decoded<JsonObject> {
-  if (isJsonObject(value)) return { value, duplicates };
+export function objectIn(decoded: Decoded, bytes: Uint8Array, kind: string): Decoded<JsonObject> {
+  const { value, duplicates } = decoded;
+  if (isJsonObject(value)) return { ...decoded, value };
   const what = Array.isArray(value) ? 'array' : typeof value === 'bigint' ? 'number' : typeof value;
   if (value === null) return { value: {}, duplicates };
   throw unreadable(
@@ -60,13 +59,15 @@ export function decodeValue(bytes: Uint8Array, mediaType: string, kind = ''): De
       return { value, duplicates };
     }
     const seen = new Set<string>();
+    const wholeFloats: WholeFloat[] = [];
     const value = parseJson(text, {
+      wholeFloats,
       onDuplicate: (path) => {
         if (seen.size < duplicatesMax) seen.add(path);
       },
     });
     for (const path of seen) duplicates.push(repeatedText(path));
-    return { value, duplicates };
+    return wholeFloats.length === 0 ? { value, duplicates } : { value, duplicates, wholeFloats };
   } catch (error) {
     if (error instanceof JsonSyntaxError) throw unreadable(bytes, kind, error.message);
     if (error instanceof YamlSyntaxError) throw badYaml(bytes, kind, error.message);

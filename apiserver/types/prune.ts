@@ -175,6 +175,8 @@ const canonicalTime = /^[\d-]{10}T[\d:]{8}Z$/;
 /** The text Go would write for the value it read. */
 function canonical(value: Json, leaf: LeafKind): Json {
   if (leaf === 'quantity') return canonicalQuantity(quantityText(value));
+  if (leaf === 'bytes' && Array.isArray(value))
+    return Buffer.from(value.map(Number)).toString('base64');
   if (typeof value !== 'string') return value;
   if (leaf === 'bytes') return /[\r\n]/.test(value) ? value.replaceAll(/[\r\n]/g, '') : value;
   if (leaf === 'time' && canonicalTime.test(value)) return value;

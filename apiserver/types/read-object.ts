@@ -9,7 +9,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../object/kube-object.js';
-import { stringifyJson } from '../object/json.js';
+import { stringifyJson, type WholeFloat } from '../object/json.js';
 import type { Steps } from '../object/steps.js';
 import { typeOf } from './compile-type.js';
 import { defaultBytesMax, fillDefaults } from './defaults.js';
@@ -27,6 +27,7 @@ export interface ReadOptions {
   readonly fieldValidation: FieldValidation;
   /** Custom resources: a null where the schema allows none is not taken for absent, but left to be refused. */
   readonly keepsNulls?: boolean | undefined;
+  readonly wholeFloats?: readonly WholeFloat[] | undefined;
   /** Becomes a Warning header. */
   readonly warn: (text: string) => void;
   readonly types: TypeRegistry;
@@ -68,7 +69,7 @@ function isOfKind(value: JsonObject, options: ReadOptions): boolean {
   // DeleteOptions and its like belong to every group version.
   const isShared = (types.get(schemaName)['x-kubernetes-group-version-kind'] ?? []).length > 1;
   if (!isShared) setKind(value, gvk, types.isBuiltIn(schemaName));
-  const misfit = validator.decodeError(value, schemaName, gvk.kind);
+  const misfit = validator.decodeError(value, schemaName, gvk.kind, options.wholeFloats);
   if (misfit !== undefined) throw misfit;
   return isShared || value['kind'] === gvk.kind;
 }

@@ -3,9 +3,10 @@
 // (validator-custom.ts).
 import { badRequest, type ApiError } from '../object/api-error.js';
 import type { FieldError } from '../object/field-error.js';
+import type { WholeFloat } from '../object/json.js';
 import { parseApiVersion, type JsonObject } from '../object/kube-object.js';
 import { typeOf } from './compile-type.js';
-import { decodeProblem, memberProblem } from './decode-error.js';
+import { decodeProblem, memberProblem, wholeFloatProblem } from './decode-error.js';
 import type { SchemaName, TypeRegistry } from './openapi.js';
 import { BuiltInChecks } from './built-in-checks.js';
 import { fieldOf } from './custom/custom-walk.js';
@@ -21,8 +22,17 @@ export class Validator {
   }
 
   /** What the real decoder says when a value has the wrong type: `Pod in version "v1" cannot be handled as a Pod: json: …`. */
-  decodeError(object: JsonObject, schemaName: SchemaName, kind: string): ApiError | undefined {
-    const problem = this.#decodeProblem(object, schemaName);
+  decodeError(
+    object: JsonObject,
+    schemaName: SchemaName,
+    kind: string,
+    wholeFloats: readonly WholeFloat[] = [],
+  ): ApiError | undefined {
+    let problem = this.#decodeProblem(object, schemaName);
+    for (const float of wholeFloats) {
+      if (this.#types.isBuiltIn(schemaName))
+        problem ??= wholeFloatProblem(float, typeOf(schemaName, this.#types));
+    }
     if (problem === undefined) return undefined;
     const { apiVersion } = object;
     const { version } = parseApiVersion(typeof apiVersion === 'string' ? apiVersion : '');
