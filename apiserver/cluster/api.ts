@@ -51,6 +51,7 @@ export function createApi(
     nodePortRange: config.nodePortRange,
     customResourceDefinition,
     storageMigration: config.storageMigration,
+    allowPrivileged: config.allowPrivileged,
   });
   const catalog = new Catalog(builtInResources(kinds));
   const types = loadBuiltInTypes();

@@ -70,6 +70,8 @@ export interface Config {
   readonly constrainedImpersonation: boolean;
   /** Whether StorageVersionMigrations are served, and done. */
   readonly storageMigration: boolean;
+  /** Whether containers may be privileged. */
+  readonly allowPrivileged: boolean;
   /** As in --controllers. */
   readonly controllers: readonly string[];
 }
@@ -187,6 +189,7 @@ export function configOf(values: FlagValues<typeof flags>): Config {
     webhookServiceUrls: urlsOfServices(values['webhook-service-url']),
     constrainedImpersonation: isGateOn('ConstrainedImpersonation', values['feature-gates']),
     storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
+    allowPrivileged: must(values, 'allow-privileged'),
     controllers: must(values, 'controllers'),
     keyRoot: must(values, 'etcd-prefix'),
     compactEveryMs: must(values, 'etcd-compaction-interval'),

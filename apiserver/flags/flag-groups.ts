@@ -57,6 +57,7 @@ export const flagGroups: readonly FlagGroup[] = [
       'disable-admission-plugins',
       'admission-control-config-file',
       'default-*',
+      'allow-privileged',
       'controllers',
       'runtime-config',
       'feature-gates',

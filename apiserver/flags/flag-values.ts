@@ -15,14 +15,6 @@ export function boolean(value: string): boolean {
   throw new Error('expected true or false');
 }
 
-/** What is always so may be said; who says otherwise relies on something that would not happen. */
-export const onlyTrue =
-  (otherwise: string) =>
-  (value: string): true => {
-    if (!boolean(value)) throw new Error(otherwise);
-    return true;
-  };
-
 export const integerIn =
   (min: number, max: number) =>
   (value: string): number => {

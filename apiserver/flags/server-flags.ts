@@ -14,7 +14,6 @@ import {
   ipRanges,
   list,
   nonEmpty,
-  onlyTrue,
   oneOf,
   portRange,
 } from './flag-values.js';
@@ -187,6 +186,7 @@ export const flags = {
   ...admissionFlags,
   'webhook-service-url': {
     value: 'LIST',
+    isRepeated: true,
     fallback: undefined,
     help: 'where webhooks behind a Service are answered, as NAMESPACE/NAME=https://HOST:PORT, comma separated: a program under test has no endpoints',
     parse: serviceUrls,
@@ -194,6 +194,7 @@ export const flags = {
   ...apiSwitches,
   controllers: {
     value: 'LIST',
+    isRepeated: true,
     fallback: '*',
     help: 'controllers to run: * for all, NAME, or -NAME for all but that one',
     parse: list,
@@ -204,10 +205,8 @@ export const flags = {
   ...processFlags,
   'allow-privileged': {
     value: 'BOOL',
-    fallback: undefined,
-    help: 'accepted and not used: privileged containers are always allowed',
-    parse: onlyTrue(
-      'not implemented; the label pod-security.kubernetes.io/enforce of a namespace refuses them',
-    ),
+    fallback: 'true',
+    help: 'Allow privileged and hostProcess containers in Pods and Pod templates.',
+    parse: boolean,
   },
 } as const satisfies FlagTable;

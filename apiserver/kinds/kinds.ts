@@ -41,6 +41,7 @@ import { podTemplate } from './pod-template.js';
 import { pod } from './pod/pod.js';
 import { priorityClass } from './priority-class.js';
 import { priorityLevel } from './priority-level.js';
+import { forbidPrivileged } from './privileged.js';
 import { replicaSet } from './replica-set.js';
 import { replicationController } from './replication-controller.js';
 import { resourceQuota } from './resource-quota.js';
@@ -67,6 +68,8 @@ export interface KindsConfig extends ServiceConfig {
   readonly customResourceDefinition: Kind;
   /** Whether StorageVersionMigrations are served. */
   readonly storageMigration?: boolean;
+  /** Whether containers may be privileged. The default is true. */
+  readonly allowPrivileged?: boolean;
 }
 
 const table: Readonly<Record<string, Kind | ((config: KindsConfig) => Kind)>> = {
@@ -162,10 +165,10 @@ const table: Readonly<Record<string, Kind | ((config: KindsConfig) => Kind)>> = 
 
 export const builtInKinds = (config: KindsConfig): Readonly<Record<string, Kind>> => ({
   ...Object.fromEntries(
-    Object.entries(table).map(([name, kind]) => [
-      name,
-      typeof kind === 'function' ? kind(config) : kind,
-    ]),
+    Object.entries(table).map(([name, entry]) => {
+      const kind = typeof entry === 'function' ? entry(config) : entry;
+      return [name, config.allowPrivileged === false ? forbidPrivileged(name, kind) : kind];
+    }),
   ),
   ...(config.storageMigration === true ? migrationKinds : {}),
 });

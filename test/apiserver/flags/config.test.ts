@@ -139,11 +139,10 @@ describe('the flags', () => {
     expect(policy(...revisions)).toEqual({ mode: 'revision', retentionRevisions: 1000 });
   });
 
-  it('refuse to be told that privileged containers are not allowed: they are', () => {
-    expect(parseFlags(['--allow-privileged'])).toMatchObject({ port: 6443 });
-    expect(() => parseFlags(['--allow-privileged=false'])).toThrow(
-      /^invalid value "false" for --allow-privileged: not implemented; .*pod-security/,
-    );
+  it('allow privileged containers unless --allow-privileged is false', () => {
+    expect(parseFlags([]).allowPrivileged).toBe(true);
+    expect(parseFlags(['--allow-privileged']).allowPrivileged).toBe(true);
+    expect(parseFlags(['--allow-privileged=false']).allowPrivileged).toBe(false);
   });
 
   it('take what envtest starts an API server with, but for its store and RBAC', () => {
