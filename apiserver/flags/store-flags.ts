@@ -14,14 +14,16 @@ export const storeFlags = {
   },
   'max-request-bytes': {
     value: 'BYTES',
-    fallback: '1572864',
-    help: 'biggest request the store takes: bounds the size of an object',
+    // An object that fills etcd's 1.5 MiB as protobuf is longer as JSON.
+    fallback: '4194304',
+    help: 'Maximum size of a request to the store. It limits the size of an object as JSON.',
     parse: integerIn(1024, 2 ** 30),
   },
   'max-txn-ops': {
     value: 'COUNT',
-    fallback: '128',
-    help: 'operations the store takes in one transaction; a Service takes one for itself and one for each address and port',
+    // One Service may hold all 2,768 node ports of the default range.
+    fallback: '4096',
+    help: 'Maximum number of operations in a transaction. A Service needs one per address and node port.',
     parse: integerIn(128, 100_000),
   },
   'auto-compaction-mode': {

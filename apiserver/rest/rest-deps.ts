@@ -11,6 +11,7 @@ import type { Catalog } from '../kinds/catalog.js';
 import { apiVersionOf, type KubeObject } from '../object/kube-object.js';
 import type { AllocationContext, Converter, Resource, StrategyContext } from '../kinds/resource.js';
 import type { TypeRegistry } from '../types/openapi.js';
+import { encodeObject } from '../types/protobuf-encode.js';
 import type { Validator } from '../types/validator.js';
 import type { KeyLayout } from '../storage/keys.js';
 import type { Conversion } from '../storage/conversion.js';
@@ -143,10 +144,14 @@ export function placeOf(
     ...(converter && { conversion: conversionOf(rest, resource, converter, user) }),
     claims:
       claims && ((object) => claims(object).map((claim) => ({ ...claim, key: root + claim.key }))),
+    protobufBytes: resource.isCustom === true ? undefined : protobufBytes,
     ledger: ledgerOf(rest, resource, namespace, key),
     line: quotaLine(rest, resource, namespace),
   };
 }
+
+const protobufBytes = (object: KubeObject): number =>
+  encodeObject(object)?.message.length ?? Infinity;
 
 function conversionOf(
   rest: RestDeps,

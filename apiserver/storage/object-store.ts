@@ -45,6 +45,8 @@ export interface ObjectPlace {
   readonly name: string;
   readonly claims?: ((object: KubeObject) => readonly HeldClaim[]) | undefined;
   readonly ledger?: Ledger | undefined;
+  /** The size of the object in a real cluster's etcd, for kinds that it stores as protobuf. */
+  readonly protobufBytes?: ((object: KubeObject) => number) | undefined;
   /** Where its writers stand in line, if others write it beside their own objects. Default: its key. */
   readonly line?: string | undefined;
 }
@@ -303,7 +305,10 @@ function planWrite(
 ): Write {
   const key = encodeKey(place.key);
   const isPut = outcome.type === 'put';
-  if (value.length > objectBytesMax) throw toApiError(new StoreError('request-too-large'));
+  const isTooLarge =
+    value.length > objectBytesMax &&
+    (place.protobufBytes?.(outcome.object) ?? Infinity) > objectBytesMax;
+  if (isTooLarge) throw toApiError(new StoreError('request-too-large'));
   const write = isPut ? ({ type: 'put', key, value } as const) : ({ type: 'delete', key } as const);
   const { claims } = place;
   const held = current === undefined ? [] : (claims?.(current.object) ?? []);

@@ -44,11 +44,13 @@ export const usedFlags = {
   ...storeFlags,
   'max-request-bytes': {
     ...storeFlags['max-request-bytes'],
+    fallback: '1572864',
     help: 'biggest request the store takes',
     parse: integerIn(1, 2 ** 30),
   },
   'max-txn-ops': {
     ...storeFlags['max-txn-ops'],
+    fallback: '128',
     help: 'operations the store takes in one transaction',
     parse: integerIn(1, 100_000),
   },

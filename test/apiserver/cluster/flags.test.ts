@@ -65,7 +65,7 @@ describe('--max-txn-ops', () => {
       spec: { type: 'NodePort', ports },
     });
     const path = '/api/v1/namespaces/default/services';
-    const server = await TestServer.start();
+    const server = await TestServer.start(['--max-txn-ops=128']);
     const refused = await server.post(path, service('many'));
     expect(refused.text).toContain('too many operations in txn request');
     expect(refused.code).toBe(413);

@@ -222,7 +222,10 @@ describe('one object', () => {
         metadata: { name: 'big', annotations: {} },
         subsets: [
           {
-            addresses: Array.from({ length: 60_000 }, () => ({ ip: '192.0.2.1', hostname: 'h' })),
+            addresses: Array.from({ length: 45_000 }, () => ({
+              ip: '192.0.2.1',
+              hostname: 'h'.repeat(30),
+            })),
             ports: [{ port: 1 }],
           },
         ],
