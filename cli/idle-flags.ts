@@ -14,8 +14,11 @@ export const refused = (value: string): Flag<string> => ({
   value,
   fallback: undefined,
   help: 'not implemented: refused unless empty or false',
+  // A later empty value must not hide an earlier one that asks for the feature.
+  isRepeated: value !== '',
   parse: (text) => {
-    if (text !== '' && text !== 'false') throw new Error('not implemented');
+    if (text.split(',').some((item) => item !== '' && item !== 'false'))
+      throw new Error('not implemented');
     return text;
   },
 });

@@ -6,6 +6,7 @@ import { initialCluster, someUrls } from '../apiserver/flags/url-values.js';
 const saveFlags = {
   endpoints: {
     value: 'URL',
+    isRepeated: true,
     fallback: '127.0.0.1:2379',
     help: 'the server to take it from',
     parse: list,

@@ -14,6 +14,7 @@ export const accountFlags = {
   },
   'api-audiences': {
     value: 'LIST',
+    isRepeated: true,
     fallback: undefined,
     help: 'for whom tokens must be to be accepted here, comma separated; unset: the issuers',
     parse: list,

@@ -7,12 +7,14 @@ const secondsMax = 2 ** 31 - 1;
 export const admissionFlags = {
   'enable-admission-plugins': {
     value: 'LIST',
+    isRepeated: true,
     fallback: undefined,
     help: 'admission plugins to run beside the default ones; docs/compatibility.md lists both',
     parse: admissionPlugins,
   },
   'disable-admission-plugins': {
     value: 'LIST',
+    isRepeated: true,
     fallback: undefined,
     help: 'admission plugins not to run although they are on by default',
     parse: admissionPlugins,

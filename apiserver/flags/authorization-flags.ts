@@ -13,6 +13,7 @@ const dayMs = 24 * 3600 * 1000;
 export const authorizationFlags = {
   'authorization-mode': {
     value: 'LIST',
+    isRepeated: true,
     fallback: undefined,
     help: 'who says what users may do, comma separated: RBAC (roles and bindings), Node (kubelets read what their Pods need), Webhook, ABAC (a file of policies), AlwaysAllow (every authenticated user may do everything), AlwaysDeny; one that allows is enough; unset: RBAC',
     parse: authorizationModes,

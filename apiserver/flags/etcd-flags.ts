@@ -7,6 +7,7 @@ const dayMs = 24 * 3600 * 1000;
 export const etcdFlags = {
   'etcd-servers': {
     value: 'URL[,URL]',
+    isRepeated: true,
     fallback: undefined,
     help: 'keep objects in this etcd (3.4 to 3.6; all URLs of one cluster) instead of a store of its own',
     parse: etcdServers,

@@ -56,6 +56,7 @@ export const signInFlags = {
   },
   'oidc-signing-algs': {
     value: 'LIST',
+    isRepeated: true,
     fallback: undefined,
     help: 'algorithms that tokens may be signed with: RS, ES or PS with 256, 384 or 512; unset: RS256',
     parse: signingAlgorithms,
