@@ -1,7 +1,14 @@
-// Flags of the commands that talk to a server; names and letters are kubectl's. Each command takes those that mean something
-// to it and refuses the others.
+// Flags of the commands that talk to a server. Names and shorthands are kubectl's.
 import { parseArguments, type FlagTable, type Parsed } from '../apiserver/flags/flag-table.js';
 import { boolean, integerIn, nonEmpty, oneOf } from '../apiserver/flags/flag-values.js';
+
+/** Parses one of `modes`. As in kubectl, `true` and `false` each stand for one of them. */
+const modeOrBoolean =
+  <const Mode extends string>(modes: readonly Mode[], ifTrue: Mode, ifFalse: Mode) =>
+  (value: string): Mode => {
+    if (value === 'true') return ifTrue;
+    return value === 'false' ? ifFalse : oneOf(...modes)(value);
+  };
 
 const clientFlags = {
   kubeconfig: {
@@ -15,7 +22,7 @@ const clientFlags = {
     value: 'NAME',
     fallback: undefined,
     help: 'namespace of the objects; unset: that of the kubeconfig, else default',
-    parse: nonEmpty,
+    parse: (value: string) => (value === '' ? undefined : value),
   },
   'all-namespaces': {
     letter: 'A',
@@ -35,15 +42,41 @@ const clientFlags = {
     letter: 'o',
     value: 'FORM',
     fallback: undefined,
-    help: 'wide, yaml, json or name; unset: a table',
-    parse: oneOf('wide', 'yaml', 'json', 'name'),
+    help: 'output format: table (the default), wide, yaml, json or name',
+    parse: oneOf('table', 'wide', 'yaml', 'json', 'name'),
   },
   filename: {
     letter: 'f',
     value: 'FILE|DIR|-',
     fallback: undefined,
-    help: 'manifests: a file, a folder of them, or - for standard input',
+    help: 'manifest file, directory or URL, or - for standard input; may be repeated or comma-separated',
+    isRepeated: true,
     parse: nonEmpty,
+  },
+  recursive: {
+    letter: 'R',
+    value: '',
+    fallback: 'false',
+    help: 'also read the subdirectories of a directory given with -f',
+    parse: boolean,
+  },
+  'dry-run': {
+    value: 'MODE',
+    fallback: 'none',
+    help: 'none, client (send no write requests) or server (run every check, but store nothing)',
+    parse: modeOrBoolean(['none', 'client', 'server'], 'client', 'none'),
+  },
+  cascade: {
+    value: 'MODE',
+    fallback: 'background',
+    help: 'how to delete dependents, such as the Pods of a Job: background, foreground or orphan',
+    parse: modeOrBoolean(['background', 'foreground', 'orphan'], 'background', 'orphan'),
+  },
+  'ignore-not-found': {
+    value: '',
+    fallback: 'false',
+    help: 'treat an object that does not exist as deleted',
+    parse: boolean,
   },
   'force-conflicts': {
     value: '',
@@ -61,7 +94,7 @@ const clientFlags = {
     letter: 'w',
     value: '',
     fallback: 'false',
-    help: 'after what there is, follow the changes',
+    help: 'after listing, watch for changes',
     parse: boolean,
   },
   history: {
@@ -74,13 +107,13 @@ const clientFlags = {
   'show-managed-fields': {
     value: '',
     fallback: 'false',
-    help: 'also metadata.managedFields, who owns which field',
+    help: 'include metadata.managedFields',
     parse: boolean,
   },
   limit: {
     value: 'COUNT',
     fallback: '1000',
-    help: 'at most so many keys, or of the newest changes',
+    help: 'maximum number of keys, or of the most recent changes',
     parse: integerIn(1, 10_000),
   },
   reverse: { value: '', fallback: 'false', help: 'the oldest change first', parse: boolean },
@@ -88,7 +121,9 @@ const clientFlags = {
 
 type FlagName = keyof typeof clientFlags;
 
-const chosen = [
+const manifestFlags = ['kubeconfig', 'namespace', 'filename', 'recursive', 'dry-run'] as const;
+
+const readFlags = [
   'kubeconfig',
   'namespace',
   'all-namespaces',
@@ -98,10 +133,10 @@ const chosen = [
 ] as const;
 
 const flagsOfCommands = {
-  apply: ['kubeconfig', 'namespace', 'filename', 'force-conflicts', 'field-manager'],
-  get: [...chosen, 'watch'],
-  watch: chosen,
-  delete: ['kubeconfig', 'namespace', 'filename'],
+  apply: [...manifestFlags, 'force-conflicts', 'field-manager'],
+  get: [...readFlags, 'watch'],
+  watch: readFlags,
+  delete: [...manifestFlags, 'cascade', 'ignore-not-found'],
   inspect: [
     'kubeconfig',
     'watch',
@@ -119,10 +154,10 @@ const flagsOfCommands = {
 export type ClientCommand = keyof typeof flagsOfCommands;
 export type ClientArguments = Parsed<typeof clientFlags>;
 
-/** The store's keys are no objects, and have no columns. */
+/** Store keys are not API objects, so the server has no table for them. */
 const outputOfKeys = {
   ...clientFlags.output,
-  help: 'yaml or json; unset: key by key, to be read',
+  help: 'output format: yaml or json; unset: two lines per key',
   parse: oneOf('yaml', 'json'),
 };
 
@@ -132,10 +167,20 @@ export function flagsOf(command: ClientCommand): FlagTable {
   return { ...Object.fromEntries(flags), ...own };
 }
 
-/** The flags that the command does not take are undefined. */
+/** Splits combined shorthands that start with a switch: `-Rf` becomes `-R -f`. */
+function splitShorthands(argv: readonly string[]): string[] {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  return argv.flatMap((word, index) =>
+    index < end && /^-[RAw][RAwfnlo]/.test(word)
+      ? [word.slice(0, 2), ...splitShorthands([`-${word.slice(2)}`])]
+      : [word],
+  );
+}
+
+/** Flags that the command does not accept are undefined in the result. */
 export const parseClientArguments = (
   command: ClientCommand,
   argv: readonly string[],
 ): ClientArguments =>
-  // as: a part of the table, and undefined is among each flag's values
-  parseArguments(flagsOf(command), argv) as ClientArguments;
+  // Safe because the command's flags are a subset of the table, and every value may be undefined.
+  parseArguments(flagsOf(command), splitShorthands(argv)) as ClientArguments;

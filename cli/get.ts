@@ -34,7 +34,8 @@ export async function watch(argv: readonly string[]): Promise<number> {
 const shownObject = (object: unknown, flags: Wanted['flags']): unknown =>
   flags['show-managed-fields'] === true ? object : withoutManagedFields(object);
 
-const isTable = (output: Output): boolean => output === undefined || output === 'wide';
+const isTable = (output: Output): boolean =>
+  output === undefined || output === 'table' || output === 'wide';
 
 async function shownNow({ client, resource, name, namespace, flags }: Wanted): Promise<string> {
   const { output, selector } = flags;

@@ -1,55 +1,118 @@
-// Manifests from a file, a folder or standard input: YAML or JSON, many documents a file, Lists opened up.
-import { readdir, readFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { itemsOf } from './list-items.js';
-import { readYaml } from './yaml.js';
+// Reads the manifests that -f names, and determines which API object each one addresses.
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
+import type { ClientArguments } from './client-flags.js';
+import { describeFailure } from './failure.js';
+import { checkName, type ServedResource } from './resource-names.js';
+import { inApplyOrder } from '../apiserver/cluster/contents/apply-order.js';
+import { expandGlob, findManifestFiles } from '../apiserver/cluster/contents/file-patterns.js';
 import { UsageError } from '../apiserver/flags/config.js';
+import type { Json, KubeObject } from '../apiserver/object/kube-object.js';
+import {
+  ManifestError,
+  readManifests,
+  type SourceManifest,
+} from '../apiserver/object/manifest-reader.js';
 
-export interface Manifest {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: { readonly name?: string; readonly namespace?: string };
+export interface ManifestSet {
+  /** The objects of all valid files, in the order in which to apply them. */
+  readonly manifests: readonly SourceManifest[];
+  /** One error for each invalid file. Such a file contributes no objects. */
+  readonly errors: readonly ManifestError[];
 }
 
-export async function readManifests(source: string | undefined): Promise<Manifest[]> {
-  if (source === undefined) throw new UsageError('name the manifests with -f FILE, DIR or -');
-  const manifests: Manifest[] = [];
-  for (const { from, content } of await contents(source)) {
-    const documents = await readYaml(content, from);
-    for (const document of documents) manifests.push(...opened(document, from));
+/** Throws if a path does not exist, or if the files are valid but hold no objects. */
+export async function loadManifests({
+  filename,
+  recursive = false,
+}: ClientArguments['flags']): Promise<ManifestSet> {
+  if (filename === undefined) throw new UsageError('name the manifests with -f FILE, DIR or -');
+  const files: SourceManifest[][] = [];
+  const errors: ManifestError[] = [];
+  // The name of an existing file may contain a comma.
+  for (const argument of existsSync(filename) ? [filename] : filename.split(',')) {
+    for await (const [name, bytes] of readInputs(argument, recursive)) {
+      try {
+        files.push(readManifests(bytes, name));
+      } catch (error) {
+        if (!(error instanceof ManifestError)) throw error;
+        errors.push(error);
+      }
+    }
   }
-  if (manifests.length === 0) throw new UsageError(`no objects in ${source}`);
-  return manifests;
+  const manifests = inApplyOrder(files.flat());
+  if (manifests.length + errors.length === 0) throw new UsageError(`no objects in ${filename}`);
+  return { manifests, errors };
 }
 
-async function contents(source: string): Promise<{ from: string; content: string }[]> {
-  if (source === '-') return [{ from: 'standard input', content: await text(process.stdin) }];
-  const paths = (await stat(source)).isDirectory()
-    ? (await readdir(source))
-        .filter((name) => /\.(?:ya?ml|json)$/.test(name))
-        .sort()
-        .map((name) => join(source, name))
-    : [source];
-  return Promise.all(paths.map(async (from) => ({ from, content: await readFile(from, 'utf8') })));
-}
-
-function opened(document: unknown, from: string): Manifest[] {
-  if (document === null || document === undefined) return [];
-  if (typeof document !== 'object') throw new UsageError(`${from}: expected objects`);
-  const items = itemsOf(document);
-  if (items !== undefined) return items.flatMap((item) => opened(item, from));
-  if (!isManifest(document)) {
-    throw new UsageError(`${from}: every object needs apiVersion, kind and metadata`);
+async function* readInputs(
+  argument: string,
+  recursive: boolean,
+): AsyncGenerator<[name: string, bytes: Uint8Array]> {
+  if (argument === '') throw new UsageError('a file name given with -f may not be empty');
+  if (argument === '-') yield ['standard input', await buffer(process.stdin)];
+  else if (/^https?:\/\//.test(argument)) yield [argument, await download(argument)];
+  else {
+    const paths = await expandGlob(argument);
+    if (paths.length === 0) throw new Error(`${argument} does not exist`);
+    for (const file of await findManifestFiles(paths, { recursive }))
+      yield [file, await readFile(file)];
   }
-  return [document];
 }
 
-const isManifest = (value: object): value is Manifest =>
-  'apiVersion' in value &&
-  typeof value.apiVersion === 'string' &&
-  'kind' in value &&
-  typeof value.kind === 'string' &&
-  'metadata' in value &&
-  typeof value.metadata === 'object' &&
-  value.metadata !== null;
+async function download(url: string): Promise<Uint8Array> {
+  const response = await fetch(url).catch((error: unknown) => {
+    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+    throw new Error(
+      `cannot read ${url}: ${cause instanceof Error ? cause.message : String(cause)}`,
+      { cause },
+    );
+  });
+  if (!response.ok) throw new Error(`cannot read ${url}: the server returned ${response.status}`);
+  return new Uint8Array(await response.arrayBuffer());
+}
+
+/** Returns the object's name. Throws if it is missing or cannot be part of a URL path. */
+export function nameOf({ metadata }: KubeObject): string {
+  const name = stringField(metadata.name, 'name');
+  checkName(name);
+  return name;
+}
+
+/**
+ * Returns the namespace to use for an object, or undefined for a cluster-scoped one. Throws if the
+ * manifest contradicts -n.
+ */
+export function namespaceOf(
+  { metadata }: KubeObject,
+  resource: ServedResource,
+  namespaces: { readonly flag: string | undefined; readonly context: string },
+): string | undefined {
+  const own = stringField(metadata.namespace, 'namespace');
+  if (!resource.namespaced) return undefined;
+  const { flag, context } = namespaces;
+  if (own === '') return flag ?? context;
+  if (flag !== undefined && flag !== own) {
+    throw new UsageError(
+      `the namespace from the provided object "${own}" does not match the namespace "${flag}". ` +
+        `You must pass '--namespace=${own}' to perform this operation.`,
+    );
+  }
+  return own;
+}
+
+function stringField(value: Json | undefined, field: string): string {
+  if (value === undefined || value === null) return '';
+  if (typeof value !== 'string') throw new UsageError(`metadata.${field} must be a string`);
+  return value;
+}
+
+/** Prints an error, prefixed with the position of the manifest that caused it. */
+export function reportError(error: unknown, source?: string): void {
+  const prefix = source === undefined ? '' : `${source}: `;
+  process.stderr.write(`frontdesk: ${prefix}${describeFailure(error).line}\n`);
+}
+
+/** What kubectl appends to a result line in each --dry-run mode. */
+export const dryRunSuffixes = { none: '', client: ' (dry run)', server: ' (server dry run)' };

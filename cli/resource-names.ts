@@ -1,7 +1,8 @@
-// Finds the served resource that a word or an object's kind means, from discovery.
+// Maps resource names and kinds to API resources through discovery, and builds their URL paths.
 import { ServerError, type ApiClient } from './api-client.js';
 import { UsageError } from '../apiserver/flags/config.js';
 import { didYouMean } from '../apiserver/flags/closest.js';
+import { parseApiVersion } from '../apiserver/object/kube-object.js';
 
 export interface ServedResource {
   readonly groupVersion: string;
@@ -35,7 +36,7 @@ export class ResourceNames {
     this.#client = client;
   }
 
-  /** `pods`, `po`, `Pod`, `deployments.apps`. Core first, then the groups in the server's order. */
+  /** Resolves `pods`, `po`, `Pod` or `deployments.apps`. The core group is searched first. */
   async ofWord(word: string): Promise<ServedResource> {
     if (word.includes(',')) throw new UsageError(`one resource type at a time, not ${word}`);
     const [name = '', ...groupParts] = word.toLowerCase().split('.');
@@ -66,8 +67,13 @@ export class ResourceNames {
     throw new UsageError(`no kind ${kind} in version ${apiVersion}${advice}`);
   }
 
+  /** Drops the cached discovery document of a group version, so that new CRDs are found. */
+  invalidate(apiVersion: string): void {
+    this.#lists.delete(apiVersion);
+  }
+
   async #preferredVersions(): Promise<string[]> {
-    // as: our own discovery document
+    // Safe because the discovery API defines this shape.
     const { groups } = (await this.#client.json({ path: '/apis' })) as GroupList;
     return ['v1', ...groups.map((group) => group.preferredVersion.groupVersion)];
   }
@@ -82,14 +88,14 @@ export class ResourceNames {
   }
 
   async #load(groupVersion: string): Promise<readonly ServedResource[]> {
-    // as: our own discovery document
+    // Safe because the discovery API defines this shape.
     const document = (await this.#client.json({ path: rootOf(groupVersion) })) as ResourceList;
     return document.resources
       .filter(({ name }) => !name.includes('/'))
       .map(({ name, singularName, kind, namespaced, shortNames = [] }) => ({
         groupVersion,
         plural: name,
-        singular: singularName,
+        singular: singularName === '' ? kind.toLowerCase() : singularName,
         kind,
         shortNames,
         namespaced,
@@ -106,24 +112,51 @@ const isNamed = (resource: ServedResource, name: string): boolean =>
 const rootOf = (groupVersion: string): string =>
   groupVersion.includes('/') ? `/apis/${groupVersion}` : `/api/${groupVersion}`;
 
-/** The URL path of a collection or an object. `namespace` undefined: all of them. */
+/**
+ * Rejects a name that would address something other than one object. A DELETE with an empty name,
+ * for example, would delete the whole collection.
+ */
+export function checkName(
+  name: string,
+  what: 'resource name' | 'namespace' = 'resource name',
+): void {
+  if (name === '') throw new UsageError(`${what} may not be empty`);
+  const invalid = `invalid ${what} ${JSON.stringify(name)}`;
+  if (name === '.' || name === '..') throw new UsageError(`${invalid}: may not be '${name}'`);
+  const character = /[/%]/.exec(name)?.[0];
+  if (character !== undefined) throw new UsageError(`${invalid}: may not contain '${character}'`);
+}
+
+/** Splits a `RESOURCE/NAME` argument and checks the name. */
+export function splitResourceAndName(argument: string): [resource: string, name: string] {
+  const [resource = '', name, ...rest] = argument.split('/');
+  if (resource === '' || name === undefined || rest.length > 0)
+    throw new UsageError(`expected RESOURCE/NAME, not ${JSON.stringify(argument)}`);
+  checkName(name);
+  return [resource, name];
+}
+
+/** Returns the URL path of a collection or an object. An undefined namespace means all of them. */
 export function pathOf(
   resource: ServedResource,
   namespace: string | undefined,
   name?: string,
 ): string {
-  const inNamespace =
-    resource.namespaced && namespace !== undefined
-      ? `/namespaces/${encodeURIComponent(namespace)}`
-      : '';
-  const tail = name === undefined ? '' : `/${encodeURIComponent(name)}`;
-  return `${rootOf(resource.groupVersion)}${inNamespace}/${resource.plural}${tail}`;
+  let path = rootOf(resource.groupVersion);
+  if (resource.namespaced && namespace !== undefined) {
+    checkName(namespace, 'namespace');
+    path += `/namespaces/${encodeURIComponent(namespace)}`;
+  }
+  if (name === undefined) return `${path}/${resource.plural}`;
+  checkName(name);
+  return `${path}/${resource.plural}/${encodeURIComponent(name)}`;
 }
 
-/** `deployment.apps/web`, as kubectl names things. */
-export function shownName(resource: ServedResource, name: string): string {
-  const [group = ''] = resource.groupVersion.includes('/')
-    ? resource.groupVersion.split('/')
-    : [''];
+/** Formats a name as kubectl prints it: `deployment.apps/web`. */
+export function shownName(
+  resource: Pick<ServedResource, 'groupVersion' | 'singular'>,
+  name: string,
+): string {
+  const { group } = parseApiVersion(resource.groupVersion);
   return `${resource.singular}${group === '' ? '' : `.${group}`}/${name}`;
 }

@@ -1,8 +1,13 @@
-// What the words of a command mean: `pods`, `pod web`, `deploy/web`, `widgets.example.com/w`, as kubectl takes them.
+// Resolves the arguments of a read command: `pods`, `pod web` or `deploy/web`.
 import { UsageError } from '../apiserver/flags/config.js';
 import { ApiClient } from './api-client.js';
 import { parseClientArguments, type ClientArguments, type ClientCommand } from './client-flags.js';
-import { ResourceNames, type ServedResource } from './resource-names.js';
+import {
+  checkName,
+  ResourceNames,
+  splitResourceAndName,
+  type ServedResource,
+} from './resource-names.js';
 
 export interface Wanted {
   readonly client: ApiClient;
@@ -14,20 +19,23 @@ export interface Wanted {
 
 export async function readWanted(command: ClientCommand, argv: readonly string[]): Promise<Wanted> {
   const { flags, words } = parseClientArguments(command, argv);
-  const [first = '', second, extra] = words;
-  const [word = '', slashName] = first.split('/');
-  if (word === '') throw new UsageError(`say what to ${command}: RESOURCE [NAME]`);
+  const [first = '', ...rest] = words;
+  if (first === '') throw new UsageError(`say what to ${command}: RESOURCE [NAME]`);
+  const [word, name, extra] = first.includes('/')
+    ? [...splitResourceAndName(first), ...rest]
+    : [first, ...rest];
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
+  if (name !== undefined) checkName(name);
   const client = await ApiClient.open(flags.kubeconfig);
   const resource = await new ResourceNames(client).ofWord(word);
   const namespace =
     flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
-  return { client, resource, name: slashName ?? second, namespace, flags };
+  return { client, resource, name, namespace, flags };
 }
 
 export type WantedObject = Wanted & { readonly name: string };
 
-/** For commands about one object. */
+/** Like `readWanted`, for commands that require an object name. */
 export async function readWantedObject(
   command: ClientCommand,
   argv: readonly string[],

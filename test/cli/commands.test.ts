@@ -99,13 +99,13 @@ describe('apply, get, delete', () => {
     const isOf = (apiVersion: string, kind: string): string =>
       `{apiVersion: ${apiVersion}, kind: ${kind}, metadata: {name: a}}`;
     expect(await applied(isOf('v1', 'Pood'))).toBe(
-      'frontdesk: no kind Pood in version v1; did you mean Pod?\n',
+      `frontdesk: ${file}, document 1, line 1: no kind Pood in version v1; did you mean Pod?\n`,
     );
     expect(await applied(isOf('app/v1', 'Deployment'))).toBe(
-      'frontdesk: Deployment: the server has no version app/v1\n',
+      `frontdesk: ${file}, document 1, line 1: Deployment: the server has no version app/v1\n`,
     );
     expect(await applied('a:\n b: c\n  d: e\n')).toMatch(
-      /^frontdesk: \S+wrong\.txt: line 3: [\w ]+\n$/,
+      /^frontdesk: \S+wrong\.txt, document 1, line 3: .+\n$/,
     );
     const { rootCertificates } = await import('node:tls');
     const ca = Buffer.from(rootCertificates[0] ?? '').toString('base64');

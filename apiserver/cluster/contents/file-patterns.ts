@@ -1,14 +1,15 @@
-// Files by name, folder or pattern: `config/crd`, `test/**/*.yaml`, `{a,b}.json`. Node has such a function from version 22 on.
+// Finds manifest files by path, directory or glob. Node.js has a glob function only from version 22.
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Nobody keeps manifests there, and a walk through them takes seconds. */
+/** These directories hold no manifests, and walking them takes seconds. */
 const skipped = new Set(['node_modules', '.git']);
 
-/** Sorted, each once; a folder stands for itself. Nothing that fits is an empty list. */
-export async function pathsOf(pattern: string): Promise<string[]> {
-  // On Windows both slashes part names; elsewhere a backslash may be part of one.
+/** Returns the sorted paths that match. A path that exists is never interpreted as a glob. */
+export async function expandGlob(pattern: string): Promise<string[]> {
+  if (existsSync(pattern)) return [pattern];
+  // A backslash is a separator only on Windows.
   const [first = '', ...rest] = pattern.split(process.platform === 'win32' ? /[\\/]/ : '/');
   const from = first === '' || /^[A-Za-z]:$/.test(first) ? `${first}/` : undefined;
   const found =
@@ -16,42 +17,56 @@ export async function pathsOf(pattern: string): Promise<string[]> {
   return [...new Set(found)].sort();
 }
 
-/** All files below a folder whose names end so, sorted. */
-export async function filesBelow(folder: string, ending: RegExp): Promise<string[]> {
-  const files = await walk(folder, ['**', '*']);
-  return files.filter((path) => ending.test(path)).sort();
+/** Replaces each directory by its .yaml, .yml and .json files. Other paths may have any name. */
+export async function findManifestFiles(
+  paths: readonly string[],
+  { recursive }: { readonly recursive: boolean },
+): Promise<string[]> {
+  const isDirectory = async (path: string): Promise<boolean> => (await stat(path)).isDirectory();
+  const files: string[] = [];
+  for (const path of paths) {
+    if (!(await isDirectory(path))) {
+      files.push(path);
+      continue;
+    }
+    const entries = await walk(path, recursive ? ['**', '*'] : ['*']);
+    for (const entry of entries.sort())
+      if (/\.(?:ya?ml|json)$/.test(entry) && !(await isDirectory(entry))) files.push(entry);
+  }
+  return files;
 }
 
-async function walk(folder: string, segments: readonly string[]): Promise<string[]> {
+async function walk(directory: string, segments: readonly string[]): Promise<string[]> {
   const [segment, ...rest] = segments;
-  if (segment === undefined) return [folder];
+  if (segment === undefined) return [directory];
   if (segment === '**') {
-    const below = await walk(folder, rest);
-    for (const name of await foldersIn(folder))
-      below.push(...(await walk(join(folder, name), segments)));
+    const below = await walk(directory, rest);
+    for (const name of await subdirectoriesOf(directory))
+      below.push(...(await walk(join(directory, name), segments)));
     return below;
   }
   if (!/[*?{]/.test(segment)) {
-    const path = join(folder, segment);
+    const path = join(directory, segment);
     return existsSync(path) ? walk(path, rest) : [];
   }
-  const fits = expressionOf(segment);
-  const entries = rest.length === 0 ? await entriesOf(folder) : await foldersIn(folder);
-  const names = entries.filter((name) => fits.test(name));
-  return (await Promise.all(names.map((name) => walk(join(folder, name), rest)))).flat();
+  const expression = expressionOf(segment);
+  const entries =
+    rest.length === 0 ? await entriesOf(directory) : await subdirectoriesOf(directory);
+  const names = entries.filter((name) => expression.test(name));
+  return (await Promise.all(names.map((name) => walk(join(directory, name), rest)))).flat();
 }
 
-const entriesOf = async (folder: string): Promise<string[]> =>
-  (await stat(folder)).isDirectory() ? readdir(folder) : [];
+const entriesOf = async (directory: string): Promise<string[]> =>
+  (await stat(directory)).isDirectory() ? readdir(directory) : [];
 
-async function foldersIn(folder: string): Promise<string[]> {
-  const entries = await readdir(folder, { withFileTypes: true });
+async function subdirectoriesOf(directory: string): Promise<string[]> {
+  const entries = await readdir(directory, { withFileTypes: true });
   return entries
     .filter((entry) => entry.isDirectory() && !skipped.has(entry.name))
     .map(({ name }) => name);
 }
 
-/** `*` and `?` stand for letters of one name, `{a,b}` for one of those. */
+/** Translates one path segment with `*`, `?` and `{a,b}` to a regular expression. */
 function expressionOf(segment: string): RegExp {
   const source = segment
     .replace(/[.+^$()|[\]\\]/g, '\\$&')

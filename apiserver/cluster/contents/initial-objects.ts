@@ -6,7 +6,8 @@ import { stringifyJson } from '../../object/json.js';
 import { isJsonObject, type Json, type KubeObject } from '../../object/kube-object.js';
 import type { LocalClient, Stored } from '../../object/local-client.js';
 import { ClusterError } from '../cluster-error.js';
-import { nameOf, readManifests, type Manifest, type ManifestSource } from './manifests.js';
+import type { SourceManifest as Manifest } from '../../object/manifest-reader.js';
+import { nameOf, loadSources, type ManifestSource } from './manifests.js';
 
 export interface InitialObjects {
   readonly crds: readonly ManifestSource[];
@@ -22,8 +23,8 @@ export async function createInitialObjects(
   signal?: AbortSignal,
 ): Promise<void> {
   const [definitions, others] = await Promise.all([
-    readManifests(crds).catch((error: unknown) => Promise.reject(wrong('crds', error))),
-    readManifests(objects).catch((error: unknown) => Promise.reject(wrong('objects', error))),
+    loadSources(crds).catch((error: unknown) => Promise.reject(wrong('crds', error))),
+    loadSources(objects).catch((error: unknown) => Promise.reject(wrong('objects', error))),
   ]);
   const given = definitions.filter(isWhole);
   if (crds.length > 0 && given.length === 0) {
@@ -83,13 +84,13 @@ function* runsOf(manifests: readonly Manifest[]): Iterable<readonly Manifest[]> 
   if (run.length > 0) yield run;
 }
 
-async function createOne(client: LocalClient, { object, from }: Manifest): Promise<void> {
+async function createOne(client: LocalClient, { object, source }: Manifest): Promise<void> {
   try {
     await create(client, withoutHistory(object));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     const name = object.metadata.name ?? '';
-    throw new Error(`${from}: ${object.kind} ${name}: ${why}`, { cause: error });
+    throw new Error(`${source}: ${object.kind} ${name}: ${why}`, { cause: error });
   }
 }
 

@@ -49,11 +49,7 @@ describe('startCluster', () => {
     ['tlsCertFile', { tlsCertFile: 'a' }, 'tlsCertFile and tlsPrivateKeyFile need each other'],
     ['dataDir', { inMemory: false }, 'dataDir is needed where inMemory is false'],
     ['crds', { crds: 'nowhere' }, `crds: there is no nowhere (${resolve('nowhere')})`],
-    [
-      'objects',
-      { objects: { kind: 'Pod' } },
-      'objects: object 1: an object needs apiVersion and kind',
-    ],
+    ['objects', { objects: { kind: 'Pod' } }, 'objects: object 1: apiVersion not set'],
     ['crds', { crds: [configMap('settings')] }, 'crds: no CustomResourceDefinition in object 1'],
     [
       'crds',
