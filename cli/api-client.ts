@@ -1,10 +1,20 @@
-// A small client of the API over node:https, with the server and credentials of a kubeconfig's current
-// context. Errors of the server are thrown as its own message.
-import { readFile } from 'node:fs/promises';
-import { Agent, request } from 'node:https';
-import type { IncomingMessage } from 'node:http';
+// A small API client for the server and credentials of a kubeconfig's current context.
+import { Agent as HttpAgent, request, type IncomingMessage } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
+import { checkServerIdentity } from 'node:tls';
+import {
+  basicAuthorization,
+  impersonationHeaders,
+  readCredentials,
+  readServerEndpoint,
+  type RequestHeaders,
+  type ServerEndpoint,
+} from '../apiserver/kubeconfig/connection.js';
+import { isJsonObject } from '../apiserver/object/kube-object.js';
+import { readDocuments } from '../apiserver/object/manifest-reader.js';
+import { clientTlsOptions, serverNameOf } from '../store/tls-options.js';
 import { readClientConfig, type ClientConfig } from './client-config.js';
-import { readYaml } from './yaml.js';
+import { runExecPlugin, type ExpiringCredentials } from './exec-plugin.js';
 
 export interface Reply {
   readonly code: number;
@@ -29,34 +39,40 @@ export class ServerError extends Error {
   }
 }
 
-interface Access {
-  readonly url: URL;
-  readonly namespace: string;
-  readonly token: string | undefined;
-  readonly agent: Agent;
+/** The connections and headers that belong to one set of credentials. */
+interface Session {
+  readonly agent: HttpAgent;
+  readonly headers: RequestHeaders;
+  readonly expiresAtMs: number;
 }
 
 export class ApiClient {
-  readonly #access: Access;
+  readonly #config: ClientConfig;
+  readonly #server: ServerEndpoint;
+  #session: Session;
+  #renewal: Promise<void> | undefined;
 
-  private constructor(access: Access) {
-    this.#access = access;
+  private constructor(config: ClientConfig, server: ServerEndpoint, session: Session) {
+    this.#config = config;
+    this.#server = server;
+    this.#session = session;
   }
 
-  /** `path`: --kubeconfig, else $KUBECONFIG, else ./frontdesk-data/kubeconfig, else ~/.kube/config. */
+  /** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
   static async open(path: string | undefined): Promise<ApiClient> {
     return ApiClient.with(await readClientConfig(path));
   }
 
   static async with(config: ClientConfig): Promise<ApiClient> {
-    return new ApiClient(await accessOf(config));
+    const server = await readServerEndpoint(config.cluster);
+    return new ApiClient(config, server, await openSession(config, server));
   }
 
   get namespace(): string {
-    return this.#access.namespace;
+    return this.#config.namespace;
   }
 
-  /** The parsed body; throws ServerError for a Status of failure. */
+  /** Returns the parsed body. Throws a ServerError if the request fails. */
   async json(ask: Ask): Promise<unknown> {
     const { body } = await this.send(ask);
     return JSON.parse(body);
@@ -66,16 +82,16 @@ export class ApiClient {
     const response = await this.#begin(ask);
     const body = await textOf(response);
     const code = response.statusCode ?? 0;
-    if (code >= 400) throw new ServerError(code, await messageOf(body, code));
+    if (code >= 400) throw new ServerError(code, messageOf(body, code));
     const warnings = response.headersDistinct['warning'] ?? [];
     return { code, body, warnings: warnings.map(warningText) };
   }
 
-  /** Lines of an open-ended answer, as they come. */
+  /** Yields the lines of a streaming response as they arrive. */
   async *lines(ask: Ask): AsyncGenerator<string> {
     const response = await this.#begin(ask);
     const code = response.statusCode ?? 0;
-    if (code >= 400) throw new ServerError(code, await messageOf(await textOf(response), code));
+    if (code >= 400) throw new ServerError(code, messageOf(await textOf(response), code));
     response.setEncoding('utf8');
     let rest = '';
     for await (const chunk of response) {
@@ -86,64 +102,87 @@ export class ApiClient {
   }
 
   close(): void {
-    this.#access.agent.destroy();
+    this.#session.agent.destroy();
   }
 
-  #begin(ask: Ask): Promise<IncomingMessage> {
-    const { url, token, agent } = this.#access;
+  /** Runs the exec plugin again, once for all concurrent requests. */
+  async #renew(): Promise<void> {
+    try {
+      // The old agent may still serve a watch. Its idle sockets do not keep the process alive.
+      this.#session = await openSession(this.#config, this.#server);
+    } finally {
+      this.#renewal = undefined;
+    }
+  }
+
+  async #begin(ask: Ask): Promise<IncomingMessage> {
+    if (Date.now() >= this.#session.expiresAtMs) await (this.#renewal ??= this.#renew());
+    const { url, host, port } = this.#server;
+    const { agent, headers } = this.#session;
+    // With a string body, Node.js would encode the header bytes as UTF-8 a second time.
+    const body = ask.body === undefined ? undefined : Buffer.from(ask.body);
     return new Promise((resolve, reject) => {
       const sent = request(
         {
           agent,
-          host: url.hostname.replace(/^\[|\]$/g, ''),
-          port: url.port === '' ? 443 : Number(url.port),
+          protocol: url.protocol,
+          host,
+          port,
+          defaultPort: url.protocol === 'https:' ? 443 : 80,
           method: ask.method ?? 'GET',
           path: `${url.pathname.replace(/\/$/, '')}${ask.path}`,
           headers: {
             Accept: ask.accept ?? 'application/json',
             'User-Agent': 'frontdesk/0.1',
-            ...(token === undefined ? {} : { Authorization: `Bearer ${token}` }),
-            ...(ask.body === undefined
-              ? {}
-              : {
-                  'Content-Type': ask.contentType ?? 'application/json',
-                  'Content-Length': Buffer.byteLength(ask.body),
-                }),
+            ...headers,
+            ...(body !== undefined && {
+              'Content-Type': ask.contentType ?? 'application/json',
+              'Content-Length': body.length,
+            }),
           },
         },
         resolve,
       );
       sent.once('error', reject);
-      sent.end(ask.body);
+      sent.end(body);
     });
   }
 }
 
-async function accessOf({ cluster, user, namespace }: ClientConfig): Promise<Access> {
-  const ca = await bytesOf(cluster['certificate-authority-data'], cluster['certificate-authority']);
-  const cert = await bytesOf(user['client-certificate-data'], user['client-certificate']);
-  const key = await bytesOf(user['client-key-data'], user['client-key']);
-  return {
-    url: new URL(cluster.server),
-    namespace,
-    token: (await bytesOf(undefined, user.tokenFile))?.toString().trim() ?? user.token,
-    agent: new Agent({
-      keepAlive: true,
-      rejectUnauthorized: cluster['insecure-skip-tls-verify'] !== true,
-      ...(ca === undefined ? {} : { ca }),
-      ...(cert === undefined ? {} : { cert }),
-      ...(key === undefined ? {} : { key }),
-    }),
-  };
+async function openSession(config: ClientConfig, server: ServerEndpoint): Promise<Session> {
+  const { url, serverName, ca, skipsVerification } = server;
+  const impersonation = impersonationHeaders(config.user);
+  const isTls = url.protocol === 'https:';
+  // Like kubectl, the client never sends the user's credentials over plain HTTP.
+  const credentials = isTls ? await obtainCredentials(config, ca) : {};
+  const { authorization = authorizationInUrl(url), keyPair, expiresAtMs = Infinity } = credentials;
+  const agent = isTls
+    ? new HttpsAgent({
+        ...clientTlsOptions({ ca, cert: keyPair?.certificate, key: keyPair?.key }),
+        keepAlive: true,
+        rejectUnauthorized: !skipsVerification,
+        servername: serverNameOf(serverName),
+        checkServerIdentity: (_host, certificate) => checkServerIdentity(serverName, certificate),
+      })
+    : new HttpAgent({ keepAlive: true });
+  const headers = { ...(authorization && { Authorization: authorization }), ...impersonation };
+  return { agent, headers, expiresAtMs };
 }
 
-async function bytesOf(
-  data: string | undefined,
-  path: string | undefined,
-): Promise<Buffer | undefined> {
-  if (data !== undefined) return Buffer.from(data, 'base64');
-  return path === undefined ? undefined : readFile(path);
+/** As in kubectl, the exec plugin runs only if the user has no other credentials. */
+async function obtainCredentials(
+  { user, cluster }: ClientConfig,
+  ca: string | undefined,
+): Promise<ExpiringCredentials> {
+  const credentials = await readCredentials(user);
+  if (user.exec === undefined || Object.keys(credentials).length > 0) return credentials;
+  return runExecPlugin(user.exec, cluster, ca);
 }
+
+const authorizationInUrl = ({ username, password }: URL): string | undefined =>
+  username === ''
+    ? undefined
+    : basicAuthorization(decodeURIComponent(username), decodeURIComponent(password));
 
 async function textOf(response: IncomingMessage): Promise<string> {
   response.setEncoding('utf8');
@@ -152,20 +191,23 @@ async function textOf(response: IncomingMessage): Promise<string> {
   return text;
 }
 
-/** The body is a Status, in YAML when that was asked for: JSON is YAML, too. */
-async function messageOf(body: string, code: number): Promise<string> {
+/** The body is usually a Status, in JSON or YAML. */
+function messageOf(body: string, code: number): string {
   try {
-    const [status] = await readYaml(body, 'answer');
-    if (typeof status === 'object' && status !== null && 'message' in status) {
-      const reason = 'reason' in status ? ` (${String(status.reason)})` : '';
-      return `error from server${reason}: ${String(status.message)}`;
+    const status = readDocuments(Buffer.from(body))[0]?.value;
+    if (isJsonObject(status) && typeof status['message'] === 'string') {
+      const reason = typeof status['reason'] === 'string' ? ` (${status['reason']})` : '';
+      return `error from server${reason}: ${status['message']}`;
     }
   } catch {
-    // Not a Status: the body itself is shown.
+    // Any other body is shown as it is.
   }
   return `error from server: ${body.trim() === '' ? `status ${code}` : body.trim()}`;
 }
 
-/** `299 - "text"` -> text */
+/** Extracts the text of `299 - "text"`. The header is UTF-8, which Node.js reads as Latin-1. */
 const warningText = (header: string): string =>
-  header.replace(/^\d{3} \S+ "(.*)"$/, '$1').replace(/\\(.)/g, '$1');
+  Buffer.from(header, 'latin1')
+    .toString()
+    .replace(/^\d{3} \S+ "(.*)"$/s, '$1')
+    .replace(/\\(.)/g, '$1');

@@ -1,11 +1,9 @@
-// A kubeconfig with one cluster, one user and one context, all of one name.
+import { toJson } from '../apiserver/object/json.js';
+import { stringifyYaml } from '../apiserver/object/yaml-writer.js';
 import type { ClientConfig } from './client-config.js';
 
-export async function kubeconfigText(
-  { cluster, user, namespace }: ClientConfig,
-  name: string,
-): Promise<string> {
-  const { dump } = await import('js-yaml');
+/** Returns a kubeconfig with one cluster, one user and one context, all called `name`. */
+export function kubeconfigText({ cluster, user, namespace }: ClientConfig, name: string): string {
   const config = {
     apiVersion: 'v1',
     kind: 'Config',
@@ -14,5 +12,5 @@ export async function kubeconfigText(
     clusters: [{ name, cluster }],
     users: [{ name, user }],
   };
-  return dump(config, { lineWidth: -1 });
+  return stringifyYaml(toJson(config));
 }

@@ -1,10 +1,11 @@
-// frontdesk kubeconfig: prints the admin's kubeconfig of a data dir, or one for somebody else: with his token or certificate, and for
-// the server that the other commands talk to. The admin's own credentials are never in that.
+// `frontdesk kubeconfig` prints the administrator's kubeconfig, or builds one for another user from
+// a token or certificate. The latter never contains the administrator's credentials.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../apiserver/flags/config.js';
 import { parseArguments, type FlagValues } from '../apiserver/flags/flag-table.js';
 import { nonEmpty } from '../apiserver/flags/flag-values.js';
+import { decodeText } from '../apiserver/object/manifest-reader.js';
 import { readClientConfig, type Cluster, type User } from './client-config.js';
 import { kubeconfigText } from './kubeconfig-text.js';
 
@@ -12,14 +13,18 @@ const text = (value: string, help: string) =>
   ({ value, help, fallback: undefined, parse: nonEmpty }) as const;
 
 export const kubeconfigFlags = {
-  'data-dir': text(
-    'DIR',
-    'data folder of the server; unset: ./frontdesk-data, and for somebody else the server of $KUBECONFIG goes before',
+  'data-dir': text('DIR', 'Data directory of the server. Defaults to ./frontdesk-data.'),
+  kubeconfig: text('FILE', "The administrator's kubeconfig, if it is not in the data directory."),
+  token: text('TOKEN', 'Build a kubeconfig for the user with this token.'),
+  'client-certificate': text(
+    'FILE',
+    'Build a kubeconfig for the user with this certificate. The user adds the key.',
   ),
-  token: text('TOKEN', 'make one for the user with this token instead'),
-  'client-certificate': text('FILE', 'the same with this certificate; its user adds the key'),
-  namespace: { ...text('NAME', 'namespace of commands that name none'), letter: 'n' },
-  server: text('URL', 'where the server is for its user; unset: as for the admin'),
+  namespace: { ...text('NAME', 'Default namespace of the new kubeconfig.'), letter: 'n' },
+  server: text(
+    'URL',
+    'Server URL of the new kubeconfig. Defaults to that of --kubeconfig, --data-dir or $KUBECONFIG.',
+  ),
 };
 
 type Values = FlagValues<typeof kubeconfigFlags>;
@@ -28,21 +33,25 @@ export async function kubeconfig(argv: readonly string[]): Promise<number> {
   const { flags, words } = parseArguments(kubeconfigFlags, argv, process.env);
   if (words.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(words[0])}`);
   const user = await userOf(flags);
-  process.stdout.write(await (user === undefined ? adminsText(flags) : textFor(user, flags)));
+  process.stdout.write(
+    await (user === undefined ? readAdminKubeconfig(flags) : textFor(user, flags)),
+  );
   return 0;
 }
 
-const fileIn = (folder: string): string => join(folder, 'kubeconfig');
+const namedKubeconfig = ({ kubeconfig: path, 'data-dir': dataDir }: Values): string | undefined =>
+  path ?? (dataDir && join(dataDir, 'kubeconfig'));
 
-async function adminsText({ 'data-dir': folder = 'frontdesk-data' }: Values): Promise<string> {
-  const path = fileIn(folder);
+async function readAdminKubeconfig(flags: Values): Promise<string> {
+  const path = namedKubeconfig(flags) ?? join('frontdesk-data', 'kubeconfig');
+  if (flags.kubeconfig !== undefined) return decodeText(await readFile(path));
   return readFile(path, 'utf8').catch((cause: unknown) => {
     const advice = 'name the data folder of a server with --data-dir';
     throw new Error(`cannot read ${path}; ${advice}`, { cause });
   });
 }
 
-/** Undefined: the admin. */
+/** Returns undefined if the flags name no other user. */
 async function userOf(flags: Values): Promise<User | undefined> {
   const { token, 'client-certificate': file, namespace, server } = flags;
   if (token !== undefined && file !== undefined)
@@ -54,7 +63,7 @@ async function userOf(flags: Values): Promise<User | undefined> {
   return undefined;
 }
 
-/** Nothing else of the file: a key that is there by mistake stays with its owner. */
+/** Copies only the certificates, so that a private key in the same file is not passed on. */
 async function certificatesIn(file: string): Promise<string> {
   const found = (await readFile(file, 'latin1')).match(certificate);
   if (found === null)
@@ -65,14 +74,13 @@ async function certificatesIn(file: string): Promise<string> {
 const certificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 async function textFor(user: User, flags: Values): Promise<string> {
-  const { 'data-dir': folder } = flags;
-  const { cluster } = await readClientConfig(folder && fileIn(folder));
+  const { cluster } = await readClientConfig(namedKubeconfig(flags));
   const { server = cluster.server, namespace = 'default' } = flags;
   const config = { cluster: { ...(await portable(cluster)), server }, user, namespace };
   return kubeconfigText(config, 'frontdesk');
 }
 
-/** Files of this machine are not there for somebody else. */
+/** Embeds the CA file, which does not exist on the other user's machine. */
 async function portable({ 'certificate-authority': file, ...cluster }: Cluster): Promise<Cluster> {
   if (file === undefined) return cluster;
   return { ...cluster, 'certificate-authority-data': await readFile(file, 'base64') };

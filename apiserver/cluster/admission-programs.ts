@@ -6,7 +6,11 @@ import { text } from '../kinds/rules/fields.js';
 import { invalid, linesOf } from '../object/field-error.js';
 import { equalJson } from '../object/json.js';
 import type { JsonObject } from '../object/kube-object.js';
-import { placeInKubeconfig, usersOfKubeconfig, type Shown } from '../webhooks/kubeconfig-place.js';
+import {
+  placeInKubeconfig,
+  usersOfKubeconfig,
+  type WebhookCredentials,
+} from '../webhooks/kubeconfig-place.js';
 import type { WebhookPlace } from '../webhooks/webhook-client.js';
 import { wrongConfiguration } from './admission-configuration.js';
 
@@ -14,7 +18,7 @@ export interface AdmissionPrograms {
   /** Whom ImagePolicyWebhook asks. */
   readonly imagePolicy?: WebhookPlace | undefined;
   /** What is shown to the admission webhook at `host:port`. */
-  readonly shownTo?: ((target: string) => Shown | undefined) | undefined;
+  readonly shownTo?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
 const mutating = 'MutatingAdmissionWebhook';

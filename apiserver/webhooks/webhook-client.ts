@@ -2,6 +2,7 @@
 // webhook so many calls, new connections and large answers at a time: one that hangs, lies or never ends harms only who waits for it.
 import type { IncomingMessage } from 'node:http';
 import { request, type RequestOptions } from 'node:https';
+import type { RequestHeaders } from '../kubeconfig/connection.js';
 import type { Json } from '../object/kube-object.js';
 import { noteLongAnswer } from '../object/long-answers.js';
 import { answerBytesMax, checkBytes } from './answer-limits.js';
@@ -17,7 +18,7 @@ export interface WebhookPlace extends Trust {
   /** Where it really is: that of a Service is one of its endpoints. */
   readonly address: { readonly host: string; readonly port: number };
   /** Beside those of every call. */
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: RequestHeaders;
   /** Of its answer, more than were asked; undefined: as many as a long list may have. */
   readonly valuesBeside?: number;
 }

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { child, children, integer, optionalInteger, text, texts } from '../kinds/rules/fields.js';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
-import type { Shown } from './kubeconfig-place.js';
+import type { WebhookCredentials } from './kubeconfig-place.js';
 import type { WebhookPlace } from './webhook-client.js';
 
 export interface ServiceLookup {
@@ -11,7 +11,7 @@ export interface ServiceLookup {
   readonly service: (path: string) => Promise<KubeObject | undefined>;
   readonly endpointSlices: (namespace: string, service: string) => Promise<readonly JsonObject[]>;
   /** What is shown to the webhook at `host:port`; absent: nothing. */
-  readonly shownTo?: ((target: string) => Shown | undefined) | undefined;
+  readonly shownTo?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
 const httpsPort = 443;

@@ -76,7 +76,7 @@ async function writePast(config: ClientConfig, revision: number, back: string): 
   const past = atRevision(config, revision, { back });
   await check(past);
   const file = join(await mkdtemp(join(tmpdir(), folderPrefix)), 'kubeconfig');
-  await writeFile(file, await kubeconfigText(past, `revision-${revision}`), { mode: 0o600 });
+  await writeFile(file, kubeconfigText(past, `revision-${revision}`), { mode: 0o600 });
   return file;
 }
 
@@ -105,7 +105,9 @@ const presentUrl = (server: string): string => server.replace(/\/at\/\d+\/?$|\/$
 
 export function atRevision(config: ClientConfig, revision: number, extension: Way): ClientConfig {
   const { cluster } = config;
-  const extensions = [{ name: extensionName, extension }];
+  // An exec plugin may read its configuration from one of the other extensions.
+  const others = (cluster.extensions ?? []).filter(({ name }) => name !== extensionName);
+  const extensions = [...others, { name: extensionName, extension }];
   return {
     ...config,
     cluster: { ...cluster, server: `${presentUrl(cluster.server)}/at/${revision}`, extensions },

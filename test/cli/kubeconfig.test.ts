@@ -29,6 +29,15 @@ describe('frontdesk kubeconfig', () => {
     expect((await kubeconfig()).stdout).toBe(server.server.kubeconfigs.ofAdmin());
   });
 
+  it('reads the file of --kubeconfig in preference to the data directory', async () => {
+    const path = join(server.folder, 'elsewhere');
+    const cluster = { server: 'https://127.0.0.1:1' };
+    const text = kubeconfigText({ cluster, user: { token: 'mine' }, namespace: 'a' }, 'a');
+    await writeFile(path, text);
+    expect(await kubeconfig(`--kubeconfig=${path}`)).toMatchObject({ code: 0, stdout: text });
+    expect((await made(`--kubeconfig=${path}`, '--token=hers')).cluster).toEqual(cluster);
+  });
+
   it("makes one for somebody else, with nothing of the admin's", async () => {
     const cluster = {
       server: server.server.url,
@@ -55,11 +64,11 @@ describe('frontdesk kubeconfig', () => {
     const path = join(server.folder, 'of-the-laptop');
     const cluster = { server: server.server.url, 'certificate-authority': 'ca.crt' };
     const mine = { cluster, user: { token: 'mine' }, namespace: 'default' };
-    await writeFile(path, await kubeconfigText(mine, 'laptop'));
+    await writeFile(path, kubeconfigText(mine, 'laptop'));
     const env = { ...process.env, KUBECONFIG: path };
     const { stdout } = await runCommand(['kubeconfig', '--token=hers'], env);
     expect(stdout).not.toContain('mine');
-    expect(stdout).toContain(`server: ${server.server.url}`);
+    expect(stdout).toContain(server.server.url);
     expect(stdout).toContain(server.authority.toString('base64'));
   });
 

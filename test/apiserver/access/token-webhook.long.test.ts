@@ -275,7 +275,7 @@ it('a kubeconfig that cannot be used is a mistake at the start', async () => {
     const error: unknown = await TestServer.start([flag]).catch((reason: unknown) => reason);
     return error instanceof Error ? error.message : '';
   };
-  expect(await messageFor('kind: Config')).toContain('contexts has no ""');
+  expect(await messageFor('kind: Config')).toContain('current-context is not set');
   const plain = `current-context: a
 contexts: [{ name: a, context: { cluster: a } }]
 clusters: [{ name: a, cluster: { server: 'http://a' } }]`;
