@@ -41,16 +41,20 @@ export class TestIssuer {
   readonly url: string;
   /** PEM. */
   readonly authority: string;
+  /** The serving certificate, in PEM. */
+  readonly certificate: string;
   readonly #server: ReturnType<typeof createServer>;
 
   private constructor(
     server: ReturnType<typeof createServer>,
     authority: string,
+    certificate: string,
     keys: readonly IssuerKey[],
   ) {
     const { port } = server.address() as AddressInfo; // as: it listens
     this.url = `https://127.0.0.1:${port}`;
     this.authority = authority;
+    this.certificate = certificate;
     this.keys = keys;
     this.#server = server;
     server.on('request', (request, response) => {
@@ -78,7 +82,12 @@ export class TestIssuer {
     );
     const server = createServer({ cert: certificate, key });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    return new TestIssuer(server, authority.certificate, keys ?? [await issuerKey('first')]);
+    return new TestIssuer(
+      server,
+      authority.certificate,
+      certificate,
+      keys ?? [await issuerKey('first')],
+    );
   }
 
   /** `claims` may replace who has made it, for whom, and how long it holds. */

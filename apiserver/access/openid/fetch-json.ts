@@ -6,7 +6,9 @@ import { withEnds } from '../../webhooks/with-ends.js';
 
 const bytesMax = 512 * 1024;
 const timeoutMs = 10_000;
-const redirectsMax = 3;
+const redirectsMax = 10;
+/** Web application firewalls reject requests without a User-Agent. */
+const requestHeaders = { Accept: 'application/json', 'User-Agent': 'frontdesk' };
 
 /** Rejects with an Error that says what went wrong, also when there is no answer after `ms`. */
 export const fetchJson = (
@@ -46,7 +48,7 @@ function answerOf(url: string, agent: Agent, signal: AbortSignal): Promise<Answe
       reject(new Error(`Get ${JSON.stringify(url)}: ${error.message}`, { cause: error }));
     };
     // Throws for another scheme: keys that anybody on the way could replace are none.
-    const sent = request(url, { agent, signal, headers: { Accept: 'application/json' } });
+    const sent = request(url, { agent, signal, headers: requestHeaders });
     sent.once('error', fail);
     // No other event tells that the answer was this one.
     sent.once('upgrade', (_response, socket) => {

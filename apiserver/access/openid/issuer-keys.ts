@@ -3,7 +3,7 @@
 // since anybody can make one.
 import { Agent } from 'node:https';
 import { compactVerify, createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
-import type { JsonObject } from '../../object/kube-object.js';
+import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import { clientTlsOptions, pause, type Clock } from '../../../store/index.js';
 import { fetchJson } from './fetch-json.js';
 import type { IssuerRules } from './issuer-rules.js';
@@ -115,8 +115,7 @@ export class IssuerKeys {
     this.#askedAtMs = this.#surroundings.clock.monotonic();
     try {
       const { keys } = await this.#fetch(this.#url);
-      // as: it checks the form itself
-      this.#keys = createLocalJWKSet({ keys } as Parameters<typeof createLocalJWKSet>[0]);
+      this.#keys = createKeySet(keys);
       return true;
     } catch (error) {
       this.#tell(error);
@@ -133,6 +132,29 @@ export class IssuerKeys {
   #fetch(url: string): Promise<JsonObject> {
     return fetchJson(url, this.#agent, this.#surroundings.signal);
   }
+}
+
+const publicKeyFields = ['kty', 'kid', 'n', 'e', 'crv', 'x', 'y'];
+
+/**
+ * Like kube-apiserver, it ignores a key's `alg` and `key_ops`, which issuers fill in loosely, and
+ * treats an empty `kid` in a token as absent. Unlike kube-apiserver, it skips encryption keys.
+ */
+function createKeySet(keys: Json | undefined): JWTVerifyGetKey {
+  if (!Array.isArray(keys)) throw new Error('JSON Web Key Set malformed');
+  const keySet = createLocalJWKSet({
+    keys: keys
+      .filter(isJsonObject)
+      .filter((key) => key['use'] !== 'enc')
+      .map((key) =>
+        Object.fromEntries(
+          Object.entries(key).filter(
+            ([name, value]) => publicKeyFields.includes(name) && typeof value === 'string',
+          ),
+        ),
+      ),
+  });
+  return ({ alg, kid }, token) => keySet({ alg, ...(kid ? { kid } : {}) }, token);
 }
 
 /** Undefined: none of them has signed it. */

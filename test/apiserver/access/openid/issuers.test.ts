@@ -39,11 +39,8 @@ afterEach(async () => {
   await issuer.stop();
 });
 
-function open(): Issuers {
-  const configuration = configurationOfOptions(
-    { ...options, issuerUrl: issuer.url },
-    issuer.authority,
-  );
+function open(ca = issuer.authority): Issuers {
+  const configuration = configurationOfOptions({ ...options, issuerUrl: issuer.url }, ca);
   return new Issuers(rulesOf(configuration, []).jwt, {
     clock,
     signal: end.signal,
@@ -128,6 +125,35 @@ describe('an issuer', () => {
     const exp = clock.now() / 1000 + 60;
     expect(await isTaken(issuers, await issuer.token({ exp }))).toBe(true);
     expect(await isTaken(issuers, await issuer.token({ exp }, { key: before! }))).toBe(false); // there is one
+  });
+
+  it.each([
+    [{ key_ops: ['sign', 'verify'] }, true],
+    [{ key_ops: [] }, true],
+    [{ alg: '', use: '' }, true],
+    [{ alg: null, use: null, key_ops: null }, true],
+    [{ alg: 'RS512' }, true],
+    [{ use: 'enc' }, false],
+    [{ kid: 'another' }, false],
+  ])('whose key has %j: a token is accepted: %s', async (fields, isAccepted) => {
+    issuer.keys = issuer.keys.map((key) => ({ ...key, jwk: { ...key.jwk, ...fields } }));
+    const issuers = open();
+    await issuers.find();
+    expect(await isTaken(issuers, await issuer.token())).toBe(isAccepted);
+  });
+
+  it('may put an empty kid in its tokens', async () => {
+    const issuers = open();
+    await issuers.find();
+    expect(await isTaken(issuers, await issuer.token({}, { kid: '' }))).toBe(true);
+    const key = await issuerKey('unpublished');
+    expect(await isTaken(issuers, await issuer.token({}, { kid: '', key }))).toBe(false);
+  });
+
+  it('may be trusted by its own serving certificate', async () => {
+    const issuers = open(issuer.certificate);
+    await issuers.find();
+    expect(await isTaken(issuers, await issuer.token())).toBe(true);
   });
 
   it('may write times as texts', async () => {
