@@ -1,49 +1,53 @@
-// The connections to one webhook. Shaking hands takes a millisecond or two of everybody's time, so only a few new ones begin in a turn of
-// the event loop: many requests that all need one do not hold others up. Those for whom they are take turns.
+// The HTTP/1.1 connections to one webhook. A TLS handshake blocks the event loop for a millisecond
+// or two, so only a few start per iteration, round-robin by user.
 import { Agent, type RequestOptions } from 'node:https';
-import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers';
-import { createSecureContext } from 'node:tls';
-import { clientTlsOptions } from '../../store/index.js';
+import { createSecureContext, type ConnectionOptions } from 'node:tls';
+import { clientTlsOptions, serverNameOf } from '../../store/index.js';
 import { misnamed } from './certificate-names.js';
 
-/** Whom to believe that it is the webhook. */
+/** How the webhook and this server authenticate each other. */
 export interface Trust {
-  /** Its certificate is for one of these. */
+  /** The webhook's certificate must be valid for one of these. */
   readonly names: readonly string[];
-  /** PEM; undefined: the system's authorities. */
+  /** A PEM bundle. The default is the system's root CAs. */
   readonly authorities: string | undefined;
-  /** Somebody who runs this server has said where it is, and no authority with it. */
+  /** Skips verification. Only the server's operator can ask for that. */
   readonly isTrusted: boolean;
-  /** PEM: what is shown to the webhook. */
+  /** The client certificate and its key, in PEM. */
   readonly caller?: { readonly certificate: string; readonly key: string };
 }
 
-const beginningsPerTurn = 4;
+export const tlsOptionsFor = ({
+  names,
+  authorities,
+  isTrusted,
+  caller,
+}: Trust): ConnectionOptions => ({
+  // The context is shared because parsing certificates costs more than the rest of a connection.
+  secureContext: createSecureContext(
+    clientTlsOptions({ ca: authorities, cert: caller?.certificate, key: caller?.key }),
+  ),
+  servername: names.map(serverNameOf).find((name) => name !== '') ?? '',
+  rejectUnauthorized: !isTrusted,
+  checkServerIdentity: (_host, certificate) => {
+    const problems = names.map((name) => misnamed(name, certificate));
+    return problems.includes(undefined) ? undefined : problems[0];
+  },
+});
 
-/** Inherits because that is how Node lets one say how connections are made. */
+const maxHandshakesPerIteration = 4;
+
+/** Subclassing is how Node.js lets an agent control when connections are opened. */
 export class WebhookAgent extends Agent {
-  /** By whom the connection is for. The first is next. */
+  /** The pending connections of each user. The first user is next. */
   readonly #waiting = new Map<string, (() => void)[]>();
-  /** In this turn. */
+  /** The handshakes started in this event-loop iteration. */
   #begun = 0;
 
-  constructor({ names, authorities, isTrusted, caller }: Trust) {
-    super({
-      keepAlive: true,
-      // Made once: reading certificates takes longer than the rest of a connection.
-      secureContext: createSecureContext(
-        clientTlsOptions({ ca: authorities, cert: caller?.certificate, key: caller?.key }),
-      ),
-      // Addresses are no names for TLS.
-      servername: names.find((name) => isIP(name) === 0) ?? '',
-      rejectUnauthorized: !isTrusted,
-      checkServerIdentity: (_host, certificate) => {
-        const problems = names.map((name) => misnamed(name, certificate));
-        return problems.includes(undefined) ? undefined : problems[0];
-      },
-    });
+  constructor(tls: ConnectionOptions) {
+    super({ ...tls, keepAlive: true, ALPNProtocols: ['http/1.1'] });
   }
 
   override createConnection(
@@ -56,9 +60,9 @@ export class WebhookAgent extends Agent {
     };
     if (this.#waiting.size === 0 && this.#begun === 0) setImmediate(this.#nextTurn);
     const { whom = '' } = options;
-    const his = this.#waiting.get(whom);
-    if (his === undefined) this.#waiting.set(whom, [begin]);
-    else his.push(begin);
+    const queue = this.#waiting.get(whom);
+    if (queue === undefined) this.#waiting.set(whom, [begin]);
+    else queue.push(begin);
     this.#beginSome();
     return undefined;
   }
@@ -70,7 +74,7 @@ export class WebhookAgent extends Agent {
   };
 
   #beginSome(): void {
-    while (this.#begun < beginningsPerTurn) {
+    while (this.#begun < maxHandshakesPerIteration) {
       const begin = this.#takeNext();
       if (begin === undefined) return;
       this.#begun++;
@@ -81,10 +85,10 @@ export class WebhookAgent extends Agent {
   #takeNext(): (() => void) | undefined {
     const [next] = this.#waiting;
     if (next === undefined) return undefined;
-    const [whom, his] = next;
-    const begin = his.shift();
+    const [whom, queue] = next;
+    const begin = queue.shift();
     this.#waiting.delete(whom);
-    if (his.length > 0) this.#waiting.set(whom, his);
+    if (queue.length > 0) this.#waiting.set(whom, queue);
     return begin;
   }
 }

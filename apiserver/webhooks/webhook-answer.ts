@@ -1,9 +1,16 @@
 // The answer of a webhook, and what is wrong with it, in the words of Kubernetes' own client: those are what people search for.
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Readable } from 'node:stream';
 import { quote } from '../object/api-error.js';
 import { parseJson } from '../object/json.js';
 import { isJsonObject, type Json } from '../object/kube-object.js';
 import { answerDepthMax, checkValues } from './answer-limits.js';
+
+export interface WebhookResponse {
+  readonly statusCode: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Readable;
+}
 
 const errorTextMax = 2048;
 
@@ -21,7 +28,7 @@ const refusals: Readonly<Record<number, string>> = {
 
 /** The JSON that it holds. `asked`: that of the question. `beside`: so many values more. Throws an Error. */
 export function readAnswer(
-  { statusCode = 0, headers }: IncomingMessage,
+  { statusCode, headers }: WebhookResponse,
   body: Buffer,
   asked: string,
   beside?: number,
@@ -36,7 +43,8 @@ export function readAnswer(
   }
   if (body.length === 0)
     throw new Error(`0-length response with status code: ${statusCode} and content type: ${type}`);
-  return contentOf(body.toString(), asked, beside);
+  // Some .NET servers start their JSON with a byte order mark.
+  return contentOf(body.toString().replace(/^\uFEFF/, ''), asked, beside);
 }
 
 /** Of a Status; '' for anything else. */

@@ -1,159 +1,190 @@
-// Calls webhooks: JSON over HTTPS on connections that are kept. Each call has its own time and at most so many bytes of answer, and each
-// webhook so many calls, new connections and large answers at a time: one that hangs, lies or never ends harms only who waits for it.
-import type { IncomingMessage } from 'node:http';
-import { request, type RequestOptions } from 'node:https';
+// Posts JSON to webhooks over persistent TLS connections. Each call has a timeout and a response
+// size limit, and each webhook has limits on concurrent calls and large responses, so a faulty
+// webhook delays only the requests that depend on it.
+import { once } from 'node:events';
+import { request as httpsRequest } from 'node:https';
+import { pipeline, type Readable } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { createGunzip } from 'node:zlib';
 import type { RequestHeaders } from '../kubeconfig/connection.js';
 import type { Json } from '../object/kube-object.js';
 import { noteLongAnswer } from '../object/long-answers.js';
 import { answerBytesMax, checkBytes } from './answer-limits.js';
+import { Http2Fallback, type WebhookRequest } from './http2-fallback.js';
 import { Lane } from './lane.js';
-import { readAnswer } from './webhook-answer.js';
-import { WebhookAgent, type Trust } from './webhook-agent.js';
-import { goWords } from './webhook-error.js';
+import { readAnswer, type WebhookResponse } from './webhook-answer.js';
+import { tlsOptionsFor, WebhookAgent, type Trust } from './webhook-agent.js';
+import { goWords, maxHeaderBytes } from './webhook-error.js';
 import { withEnds } from './with-ends.js';
 
 export interface WebhookPlace extends Trust {
-  /** As messages name it. */
+  /** The URL for the request line and for error messages. */
   readonly url: string;
-  /** Where it really is: that of a Service is one of its endpoints. */
+  /** The address to connect to. For a Service, it is one of the endpoints. */
   readonly address: { readonly host: string; readonly port: number };
-  /** Beside those of every call. */
+  /** Additional request headers. */
   readonly headers?: RequestHeaders;
-  /** Of its answer, more than were asked; undefined: as many as a long list may have. */
+  /** How many more JSON values the response may have than the request. */
   readonly valuesBeside?: number;
 }
 
-/** Longer ones are read one a turn of the event loop. */
-const readAtOnceBytes = 64 * 1024;
-const callsMax = 64;
-/** Of users who have no other there, when it is busy with those of others. */
-const callsBesideMax = 192;
-/** More than this is read from a few at a time only. */
-const largeAnswerBytes = 256 * 1024;
-const largeAnswersMax = 4;
-const webhooksMax = 256;
+/** Longer responses are parsed one per event-loop iteration. */
+const maxImmediateBytes = 64 * 1024;
+const maxCalls = 64;
+/** Additional calls, one for each user who has none in flight, when a webhook is stuck. */
+const maxOverflowCalls = 192;
+const largeResponseBytes = 256 * 1024;
+const maxLargeResponses = 4;
+const maxWebhooks = 256;
+/** client-go's limit for responses with Retry-After. */
+const maxRetries = 10;
 
 /**
- * As much of a call's time it may wait beforehand. Then it is made, although others are under way: a webhook may be one that is passed over
- * when it has not answered, and whoever keeps it busy would be.
+ * A call is queued for at most this share of its timeout and is then sent regardless of the limit.
+ * Otherwise a user could bypass a webhook with `failurePolicy: Ignore` by keeping it busy.
  */
-const waitPart = 1 / 2;
-/** Of each byte that is sent: the request that it comes from, what was read of it, and the texts that were made on the way. */
-const heldPerByte = 6;
+const maxQueueShare = 1 / 2;
+/** An estimate of the memory that a queued call retains for each byte of its body. */
+const retainedPerByte = 6;
 
-interface Line {
+/** The connections and limiters of one webhook. */
+interface Pool {
+  readonly address: WebhookPlace['address'];
   readonly agent: WebhookAgent;
+  readonly http2: Http2Fallback;
   readonly calls: Lane;
-  readonly largeAnswers: Lane;
+  readonly largeResponses: Lane;
+}
+
+interface CallContext extends WebhookRequest {
+  readonly pool: Pool;
+  readonly deadline: Deadline;
+  readonly user: string;
 }
 
 export class WebhookClient {
-  /** By where they lead and whom they trust; the one that was used last stands last. */
-  readonly #lines = new Map<string, Line>();
-  readonly #laterTurn: (bytes: number) => Promise<void>;
-  readonly #linesMax: number;
+  /** Keyed by address and TLS settings, with the most recently used pool last. */
+  readonly #pools = new Map<string, Pool>();
+  readonly #yieldFor: (bytes: number) => Promise<void>;
+  readonly #maxPools: number;
 
-  /** `linesMax`: more than these are kept only while somebody waits for an answer. */
-  constructor(laterTurn: (bytes: number) => Promise<void>, linesMax = webhooksMax) {
-    this.#laterTurn = laterTurn;
-    this.#linesMax = linesMax;
+  /** Pools beyond `maxPools` are kept only while they have calls in flight. */
+  constructor(yieldFor: (bytes: number) => Promise<void>, maxPools = maxWebhooks) {
+    this.#yieldFor = yieldFor;
+    this.#maxPools = maxPools;
   }
 
   /**
-   * The answer's JSON. Rejects with an Error in Go's words, with the signal's reason, or with what isTurnedAway tells. `timeoutMs`: from
-   * when the webhook is asked. `whom`: who waits for it; where many calls wait they take turns.
+   * Returns the parsed response. Rejects with an Error worded as in Go, with the signal's reason,
+   * or with an error that `isTurnedAway` recognizes. `timeoutMs` excludes the time in the queue.
+   * Queued calls are served round-robin by `user`.
    */
   async call(
     place: WebhookPlace,
-    body: string,
+    json: string,
     timeoutMs: number,
     signal: AbortSignal,
-    whom = '',
+    user = '',
   ): Promise<Json> {
-    const { host, port } = place.address;
     const url = new URL(place.url);
-    const line = this.#lineOf(place);
-    const bytes = Buffer.byteLength(body);
-    const options = {
-      method: 'POST',
-      host,
-      port,
-      path: `${url.pathname}${url.search}`,
-      headers: {
-        Host: url.host,
-        Accept: 'application/json, */*',
-        'Content-Type': 'application/json',
-        'Content-Length': bytes,
-        'User-Agent': 'kube-apiserver-admission',
-        ...place.headers,
-      },
-      agent: line.agent,
-      whom,
+    const pool = this.#poolFor(place);
+    const bytes = Buffer.byteLength(json);
+    const headers = {
+      Accept: 'application/json, */*',
+      'Content-Type': 'application/json',
+      'Content-Length': bytes,
+      'User-Agent': 'kube-apiserver-admission',
+      ...place.headers,
     };
-    const wait = { bytes: bytes * heldPerByte, patienceMs: timeoutMs * waitPart };
-    await withEnds([signal], (ended) => line.calls.enter(ended, whom, wait));
+    const wait = { bytes: bytes * retainedPerByte, patienceMs: timeoutMs * maxQueueShare };
+    await withEnds([signal], (ended) => pool.calls.enter(ended, user, wait));
     const deadline = new Deadline(timeoutMs);
-    const [response, answer] = await withEnds([deadline.signal, signal], (ended) =>
-      exchange(line, { ...options, signal: ended }, body, deadline),
+    const [response, body] = await withEnds([deadline.signal, signal], (ended) =>
+      exchange({
+        authority: url.host,
+        path: `${url.pathname}${url.search}`,
+        headers,
+        body: Buffer.from(json),
+        signal: ended,
+        pool,
+        deadline,
+        user,
+      }),
     )
       .finally(() => {
-        deadline.forget();
-        line.calls.leave(whom);
+        deadline.cancel();
+        pool.calls.leave(user);
       })
       .catch((error: unknown) => {
-        const isBroken = error instanceof BrokenBody;
-        const cause = isBroken ? error.cause : error;
-        const why = deadline.signal.aborted
-          ? 'context deadline exceeded'
-          : goWords(cause, `${host}:${port}`);
-        const what = isBroken
-          ? 'unexpected error when reading response body. Please retry. Original error'
-          : `Post ${JSON.stringify(place.url)}`;
-        throw new Error(`${what}: ${why}`, { cause });
+        throw describeFailure(error, place, deadline);
       });
-    if (answer.length <= readAtOnceBytes)
-      return readAnswer(response, answer, body, place.valuesBeside);
-    await this.#laterTurn(answer.length);
-    const read = readAnswer(response, answer, body, place.valuesBeside);
-    noteLongAnswer(read);
-    return read;
+    if (body.length <= maxImmediateBytes)
+      return readAnswer(response, body, json, place.valuesBeside);
+    await this.#yieldFor(body.length);
+    const parsed = readAnswer(response, body, json, place.valuesBeside);
+    noteLongAnswer(parsed);
+    return parsed;
   }
 
   close(): void {
-    for (const { agent } of this.#lines.values()) agent.destroy();
-    this.#lines.clear();
+    for (const pool of this.#pools.values()) closePool(pool);
+    this.#pools.clear();
   }
 
-  #lineOf(place: WebhookPlace): Line {
+  #poolFor(place: WebhookPlace): Pool {
     const { address, names, authorities, isTrusted, caller } = place;
     const id = JSON.stringify([address, names, authorities, isTrusted, caller?.certificate]);
-    const line = this.#lines.get(id) ?? {
-      agent: new WebhookAgent(place),
-      calls: new Lane(callsMax, callsBesideMax),
-      largeAnswers: new Lane(largeAnswersMax),
-    };
-    this.#lines.delete(id);
-    this.#makeRoom();
-    this.#lines.set(id, line);
-    return line;
+    const pool = this.#pools.get(id) ?? createPool(place);
+    this.#pools.delete(id);
+    this.#evictIdlePools();
+    this.#pools.set(id, pool);
+    return pool;
   }
 
-  #makeRoom(): void {
-    for (const [id, { agent, calls }] of this.#lines) {
-      if (this.#lines.size < this.#linesMax) return;
-      if (!calls.isEmpty) continue;
-      agent.destroy();
-      this.#lines.delete(id);
+  #evictIdlePools(): void {
+    for (const [id, pool] of this.#pools) {
+      if (this.#pools.size < this.#maxPools) return;
+      if (!pool.calls.isEmpty) continue;
+      closePool(pool);
+      this.#pools.delete(id);
     }
   }
 }
 
-/** The answer began, and did not end; the cause says why. */
-class BrokenBody extends Error {}
+function createPool(place: WebhookPlace): Pool {
+  const tls = tlsOptionsFor(place);
+  return {
+    address: place.address,
+    agent: new WebhookAgent(tls),
+    http2: new Http2Fallback({ ...tls, ...place.address }),
+    calls: new Lane(maxCalls, maxOverflowCalls),
+    largeResponses: new Lane(maxLargeResponses),
+  };
+}
 
-/** Of a call. It begins with the connection: until then it is this server that lets the webhook wait. */
+function closePool({ agent, http2 }: Pool): void {
+  agent.destroy();
+  http2.close();
+}
+
+/** The response headers arrived, but reading the body failed. */
+class BodyError extends Error {}
+
+function describeFailure(error: unknown, place: WebhookPlace, deadline: Deadline): Error {
+  const isBodyError = error instanceof BodyError;
+  const cause = isBodyError ? error.cause : error;
+  const reason = deadline.signal.aborted
+    ? 'context deadline exceeded'
+    : goWords(cause, `${place.address.host}:${place.address.port}`);
+  const operation = isBodyError
+    ? 'unexpected error when reading response body. Please retry. Original error'
+    : `Post ${JSON.stringify(place.url)}`;
+  return new Error(`${operation}: ${reason}`, { cause });
+}
+
+/** The timeout starts when the call gets a connection, since earlier delays are this server's. */
 class Deadline {
-  readonly #over = new AbortController();
+  readonly #expired = new AbortController();
   readonly #ms: number;
   #timer: AbortSignal | undefined;
 
@@ -162,83 +193,129 @@ class Deadline {
   }
 
   get signal(): AbortSignal {
-    return this.#over.signal;
+    return this.#expired.signal;
   }
 
-  /** Again: nothing happens. */
-  begin(): void {
+  /** Only the first call has an effect. */
+  start(): void {
     if (this.#timer !== undefined) return;
     this.#timer = AbortSignal.timeout(this.#ms);
     this.#timer.addEventListener('abort', this.#expire, { once: true });
   }
 
-  forget(): void {
+  cancel(): void {
     this.#timer?.removeEventListener('abort', this.#expire);
   }
 
   readonly #expire = (): void => {
-    this.#over.abort(this.#timer?.reason);
+    this.#expired.abort(this.#timer?.reason);
   };
 }
 
-/** `whom`: the agent reads it. */
-type Options = RequestOptions & { readonly signal: AbortSignal; readonly whom: string };
-
-async function exchange(
-  { largeAnswers }: Line,
-  options: Options,
-  body: string,
-  deadline: Deadline,
-): Promise<[IncomingMessage, Buffer]> {
-  const response = await post(options, body, deadline);
-  const bytesMax = answerBytesMax(Buffer.byteLength(body));
-  return [response, await bytesOf(response, bytesMax, largeAnswers, options.signal)];
+async function exchange(call: CallContext): Promise<[WebhookResponse, Buffer]> {
+  for (let retries = 0; ; retries++) {
+    const response = await post(call);
+    const body = await readBody(response, call);
+    const delayMs = retryDelayMs(response);
+    if (delayMs === undefined || retries === maxRetries) return [response, body];
+    await once(AbortSignal.timeout(delayMs), 'abort', { signal: call.signal });
+  }
 }
 
-const post = (options: Options, body: string, deadline: Deadline): Promise<IncomingMessage> =>
+/** Like client-go, it retries a 429 or 5xx response whose Retry-After is a number of seconds. */
+function retryDelayMs({ statusCode, headers }: WebhookResponse): number | undefined {
+  if (statusCode !== 429 && statusCode < 500) return undefined;
+  const seconds = headers['retry-after'] ?? '';
+  return /^\d{1,6}$/.test(seconds) ? Number(seconds) * 1000 : undefined;
+}
+
+async function post(call: CallContext): Promise<WebhookResponse> {
+  const { http2 } = call.pool;
+  if (!http2.isConnected) return postHttp1(call);
+  call.deadline.start();
+  return (await http2.post(call)) ?? postHttp1(call);
+}
+
+/** Falls back to HTTP/2 if the server does not speak HTTP/1.1. */
+const postHttp1 = (call: CallContext): Promise<WebhookResponse> =>
   new Promise((resolve, reject) => {
-    const sent = request(options, resolve);
-    sent.once('socket', () => {
-      deadline.begin();
+    const { pool, authority, path, headers, signal } = call;
+    const options = {
+      method: 'POST',
+      ...pool.address,
+      path,
+      headers: { Host: authority, ...headers },
+      maxHeaderSize: maxHeaderBytes,
+      signal,
+      agent: pool.agent,
+      // The agent opens connections round-robin by this key.
+      whom: call.user,
+    };
+    let hasResponse = false;
+    const request = httpsRequest(options, (body) => {
+      hasResponse = true;
+      resolve({ statusCode: body.statusCode ?? 0, headers: body.headers, body });
     });
-    // No other event tells that the answer was this one.
-    sent.once('upgrade', (_response, socket) => {
+    request.once('socket', () => {
+      call.deadline.start();
+    });
+    // Node.js reports a 101 response through this event only.
+    request.once('upgrade', (_response, socket) => {
       socket.destroy();
       reject(new Error('the webhook has switched to another protocol'));
     });
-    sent.on('error', (error: NodeJS.ErrnoException) => {
-      // The webhook closed a kept connection as it was used again: nobody has read this.
-      if (sent.reusedSocket && error.code === 'ECONNRESET')
-        post(options, body, deadline).then(resolve, reject);
+    request.on('error', (error: NodeJS.ErrnoException) => {
+      // From then on, the body reports errors.
+      if (hasResponse) return;
+      // The webhook closed an idle connection just as it was reused, so it never read the request.
+      if (request.reusedSocket && error.code === 'ECONNRESET') resolve(postHttp1(call));
+      // Safe because an HTTPS request has a TLS socket.
+      else if (mayRequireHttp2(error, request.socket as TLSSocket | null))
+        resolve(postHttp2(call, error));
       else reject(error);
     });
-    sent.end(body);
+    request.end(call.body);
   });
 
-async function bytesOf(
-  response: IncomingMessage,
-  bytesMax: number,
-  largeAnswers: Lane,
-  signal: AbortSignal,
-): Promise<Buffer> {
+/** Such a server rejects the ALPN offer, or ignores it and then cannot parse the request. */
+const mayRequireHttp2 = (error: NodeJS.ErrnoException, socket: TLSSocket | null): boolean =>
+  error.message.includes('no application protocol') ||
+  (socket?.alpnProtocol === false && /^(HPE_|ECONNRESET|EPIPE)/.test(error.code ?? ''));
+
+async function postHttp2(call: CallContext, http1Error: Error): Promise<WebhookResponse> {
+  const response = await call.pool.http2.post(call);
+  if (response === undefined) throw http1Error;
+  return response;
+}
+
+/** The size limit applies after decompression. */
+async function readBody(response: WebhookResponse, call: CallContext): Promise<Buffer> {
+  const { largeResponses } = call.pool;
+  const maxBytes = answerBytesMax(call.body.length);
   const chunks: Buffer[] = [];
   let size = 0;
   let isLarge = false;
   try {
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      // as: it has no encoding
+    // Safe because the stream has no text encoding.
+    for await (const chunk of decompress(response) as AsyncIterable<Buffer>) {
       size += chunk.length;
-      checkBytes(size, bytesMax);
-      if (size > largeAnswerBytes && !isLarge) {
-        await largeAnswers.enter(signal);
+      checkBytes(size, maxBytes);
+      if (size > largeResponseBytes && !isLarge) {
+        await largeResponses.enter(call.signal);
         isLarge = true;
       }
       chunks.push(chunk);
     }
   } catch (error) {
-    throw new BrokenBody('', { cause: error });
+    throw new BodyError('', { cause: error });
   } finally {
-    if (isLarge) largeAnswers.leave();
+    if (isLarge) largeResponses.leave();
   }
   return Buffer.concat(chunks);
 }
+
+/** The pipeline passes every error on to the stream that it returns. */
+const decompress = ({ headers, body }: WebhookResponse): Readable =>
+  headers['content-encoding']?.toLowerCase() === 'gzip'
+    ? pipeline(body, createGunzip(), () => undefined)
+    : body;

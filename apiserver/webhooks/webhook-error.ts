@@ -1,7 +1,10 @@
-// What goes wrong on the way to a webhook, in the words of Go's HTTP client, which people search for.
+// Words connection errors as Go's HTTP client does, because users search for those messages.
+import { types } from 'node:util';
 import { quote } from '../object/api-error.js';
 
-/** By what Node says of a connection that was closed before the answer, and in the middle of it. */
+export const maxHeaderBytes = 1024 * 1024;
+
+/** Keyed by Node.js's messages for a connection that closed before or during the response. */
 const ends: Readonly<Record<string, string>> = {
   'socket hang up': 'EOF',
   aborted: 'unexpected EOF',
@@ -22,6 +25,8 @@ const byCode: Readonly<
     `tls: failed to verify certificate: x509: ${message}`,
   INVALID_PURPOSE: () =>
     'tls: failed to verify certificate: x509: certificate specifies an incompatible key usage',
+  HPE_HEADER_OVERFLOW: () =>
+    `net/http: server response headers exceeded ${maxHeaderBytes} bytes; aborted`,
   EPROTO: () => 'http: server gave HTTP response to HTTPS client',
 };
 
@@ -30,12 +35,18 @@ const shownCharactersMax = 256;
 const unknownAuthority =
   'tls: failed to verify certificate: x509: certificate signed by unknown authority';
 
+export const isCertificateError = (error: unknown): boolean =>
+  types.isNativeError(error) &&
+  'code' in error &&
+  /CERT|SIGNATURE|SELF_SIGNED|INVALID_(CA|PURPOSE)/.test(String(error.code));
+
 export function goWords(error: unknown, address: string): string {
-  if (!(error instanceof Error)) return String(error);
-  const { code = '' } = error as NodeJS.ErrnoException; // as: it may have one
-  if (/CERT|SIGNATURE|SELF_SIGNED/.test(code) && !Object.hasOwn(byCode, code))
-    return unknownAuthority;
-  if (code.startsWith('HPE_') && 'rawPacket' in error) {
+  // Under Jest, Node.js's own errors come from another realm and fail `instanceof Error`.
+  if (!types.isNativeError(error) && !(error instanceof Error)) return String(error);
+  // Safe because `code` is optional.
+  const { code = '' } = error as NodeJS.ErrnoException;
+  if (isCertificateError(error) && !Object.hasOwn(byCode, code)) return unknownAuthority;
+  if (code.startsWith('HPE_') && !Object.hasOwn(byCode, code) && 'rawPacket' in error) {
     const [line = ''] = String(error.rawPacket).slice(0, shownCharactersMax).split(/\r?\n/);
     return `net/http: HTTP/1.x transport connection broken: malformed HTTP response ${quote(line)}`;
   }

@@ -84,6 +84,9 @@ async function endpointOf(
 ): Promise<WebhookPlace['address']> {
   const service = await lookup.service(`${namespace}/${name}`);
   if (service === undefined) throw new Error(`service ${JSON.stringify(name)} not found`);
+  // The certificate must still be valid for the Service's own name, as in kube-apiserver.
+  if (text(service, 'spec', 'type') === 'ExternalName')
+    return { host: text(service, 'spec', 'externalName'), port };
   const declared = children(service, 'spec', 'ports').find(
     (each) => integer(each, 'port') === port,
   );

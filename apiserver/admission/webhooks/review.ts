@@ -60,10 +60,18 @@ export function readVerdict(review: JsonObject, asked: Asked): Verdict {
   return {
     isAllowed: flag(response, 'allowed'),
     refusal: child(response, 'status'),
-    patch: asked.isMutating ? text(response, 'patch') : '',
+    patch: asked.isMutating ? patchOf(response) : '',
     warnings: texts(response, 'warnings'),
     annotations: textMap(response, 'auditAnnotations'),
   };
+}
+
+/** Returns base64. Go also decodes bytes from an array of numbers, which kube-rs sends. */
+function patchOf(response: JsonObject): string {
+  const { patch } = response;
+  return Array.isArray(patch)
+    ? Buffer.from(patch.map(Number)).toString('base64')
+    : text(response, 'patch');
 }
 
 /** All there can be, and whether it is so here. */
@@ -76,7 +84,7 @@ function problemsOf(
   const version = text(review, 'apiVersion');
   const given = `${version.includes('/') ? version : `/${version}`}, Kind=${text(review, 'kind')}`;
   const answered = text(response, 'uid');
-  const hasPatch = text(response, 'patch') !== '';
+  const hasPatch = patchOf(response) !== '';
   const type = optionalText(response, 'patchType');
   const hasType = type !== undefined;
   // Who refuses is heard, whatever he would have changed.

@@ -136,6 +136,16 @@ it('makes of an object what a mutating webhook patches, with defaults, before th
   expect(warnings).toContain('seen');
 });
 
+it('applies a patch that is an array of bytes, as kube-rs sends it', async () => {
+  const admin = cluster.client();
+  await admin.create(configuration('Mutating'));
+  const bytes = [...Buffer.from('[{"op":"add","path":"/data/new","value":"größe"}]')];
+  hook.answer = () => ({ allowed: true, patchType: 'JSONPatch', patch: bytes });
+  expect((await admin.create(configMap('a', { a: 'b' }))).data).toEqual({ a: 'b', new: 'größe' });
+  hook.answer = () => ({ allowed: true, patchType: 'JSONPatch', patch: [256] });
+  await expect(admin.create(configMap('b'))).rejects.toThrow('cannot unmarshal number 256');
+});
+
 it('is not passed over by who leaves before it has answered, whatever its failurePolicy', async () => {
   const admin = cluster.client();
   for (const kind of ['Mutating', 'Validating'] as const) {
