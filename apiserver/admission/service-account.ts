@@ -19,12 +19,15 @@ import { refusal } from './refusal.js';
 export interface AccountParts {
   readonly clock: Clock;
   readonly random: () => number;
+  /** Whether the controller that creates the `default` ServiceAccounts is enabled. */
+  readonly hasAccountController: boolean;
 }
 
 const accounts = { group: '', version: 'v1', plural: 'serviceaccounts' };
 const usual = 'default';
 
-export function serviceAccount(look: Lookup, { clock, random }: AccountParts): AdmissionPlugin {
+export function serviceAccount(look: Lookup, deps: AccountParts): AdmissionPlugin {
+  const { clock, random, hasAccountController } = deps;
   const accountOf = async (request: AdmissionRequest, spec: JsonObject): Promise<KubeObject> => {
     const { namespace = '', signal, guards } = request;
     const name = text(spec, 'serviceAccountName');
@@ -32,6 +35,10 @@ export function serviceAccount(look: Lookup, { clock, random }: AccountParts): A
       throw refusal(request, `no service account specified for pod ${namespace}/${request.name}`);
     const path = `${namespace}/${name}`;
     let entry = await look(accounts, path);
+    // The controller is going to create this ServiceAccount empty, so the Pod need not wait for it.
+    // The wait can last for a whole rolling upgrade, if the leader's version lacks the controller.
+    if (entry === undefined && name === usual && hasAccountController)
+      return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } };
     for (let waits = 0; entry === undefined && name === usual && waits < waitsMax; waits++) {
       await pause(clock, waitMs, signal);
       signal.throwIfAborted();
@@ -88,7 +95,7 @@ async function giveWay({ expect, signal }: AdmissionRequest, bytes: number): Pro
   signal.throwIfAborted();
 }
 
-/** The account of a new namespace may come a moment after it. */
+/** An external controller may create the `default` ServiceAccount shortly after its namespace. */
 const waitMs = 100;
 const waitsMax = 15;
 

@@ -34,6 +34,7 @@ import { readObject } from '../types/read-object.js';
 import type { Validator } from '../types/validator.js';
 import { chosenPlugins, settingsOf } from './admission-plugins.js';
 import type { CallingWebhooks } from './calling-webhooks.js';
+import { chosenControllers } from './chosen-controllers.js';
 import type { Ground } from './ground.js';
 
 export interface AdmissionGround {
@@ -56,7 +57,8 @@ export function createAdmission(
     log,
     trace,
     admissionChoice: choice,
-    ...accounts
+    clock,
+    random,
   }: Pick<Ground, 'log' | 'trace' | 'clock' | 'random' | 'admissionChoice'>,
   ground: AdmissionGround,
 ): AdmissionChain {
@@ -94,11 +96,12 @@ export function createAdmission(
     refit: webhooks.refit,
   };
   const looking = { look, ...lookupsOf(ground), authorizer };
+  const accounts = { clock, random, hasAccountController: hasAccountController(config) };
   const asking = { accounts, webhooks, mutatingPolicies, validatingPolicies };
   const { plugins, missing } = chosenPlugins(
     admissionPlugins(looking, asking, settingsOf(config, choice)),
     {
-      ...{ ...looking, catalog, clock: accounts.clock, client: ground.client },
+      ...{ ...looking, catalog, clock, client: ground.client },
       ...{ webhooks: calling.client, imagePolicy: choice.programs.imagePolicy },
     },
     config,
@@ -107,6 +110,9 @@ export function createAdmission(
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
   return new AdmissionChain([...plugins, ...partsOfTheApi({ ...ground, authorizer }, look)], trace);
 }
+
+const hasAccountController = ({ controllers }: Config): boolean =>
+  chosenControllers(controllers).some(({ name }) => name === 'serviceaccount-controller');
 
 /** No flag switches them off. */
 const partsOfTheApi = (
