@@ -1,29 +1,27 @@
-// The program as an earlier commit had it, built from the repository's history into a folder of its own.
+// Builds the program as it was at an earlier commit, from the repository's history.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** The last build without versions in its log and between its members. */
-export const withoutVersions = '6aae9dd';
-
-/** A package, or a shallow clone, has no history. */
+/** A shallow clone or a source archive does not have the commit. */
 export const hasHistory = (commit: string): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status === 0;
 
-/** @returns the path of its main module */
-export function buildEarlier(commit: string, folder: string): string {
+/** Returns the path of the main module. */
+export function buildEarlier(commit: string, directory: string): string {
   const files = execFileSync('git', ['archive', commit, '--', ':!test', ':!docs'], {
     cwd: root,
     maxBuffer: 1 << 28,
   });
-  execFileSync('tar', ['-x', '-C', folder], { input: files });
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+  mkdirSync(directory, { recursive: true });
+  execFileSync('tar', ['-x', '-C', directory], { input: files });
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
   buildSync({
-    absWorkingDir: folder,
+    absWorkingDir: directory,
     entryPoints: ['cli/main.ts'],
     outdir: 'dist/bundle/frontdesk',
     bundle: true,
@@ -33,5 +31,11 @@ export function buildEarlier(commit: string, folder: string): string {
     packages: 'external',
     logLevel: 'error',
   });
-  return join(folder, 'dist/bundle/frontdesk/main.js');
+  // 3bf1aeac generates its validators at build time; 6aae9dd does not.
+  if (existsSync(join(directory, 'cli/type-checks.mjs'))) {
+    const script = `import('./cli/type-checks.mjs').then((step) =>
+      step.writeTypeChecks(process.cwd(), require('esbuild')))`;
+    execFileSync(process.execPath, ['-e', script], { cwd: directory });
+  }
+  return join(directory, 'dist/bundle/frontdesk/main.js');
 }

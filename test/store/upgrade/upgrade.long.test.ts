@@ -1,34 +1,30 @@
-// From the build before this one to this one: its folders open, and a cluster of it is upgraded member by member while clients
-// write. docs/operations.md tells operators the same steps.
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+// Upgrades from earlier releases, following the documented steps: one member at a time, while
+// clients keep writing.
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { openMember } from '../../../store/index.js';
-import { buildEarlier, hasHistory, withoutVersions } from '../../support/earlier-build.js';
+import { buildEarlier, hasHistory } from '../../support/earlier-build.js';
 import { freePorts } from '../../support/free-ports.js';
 import { program } from '../../support/program.js';
 import { put as putInto, until, valueOf } from '../member/test-nodes.js';
+import { allKeys, base64, fixturePath, startServer } from './server.js';
 
-const fixture = fileURLToPath(
-  new URL(`../../../../test/store/upgrade/folder-${withoutVersions}.tgz`, import.meta.url),
-);
-
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));
+  directory = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
-it('a folder of the build before opens with all that was acknowledged, and again after more was written', async () => {
-  const dataDir = join(folder, 'alone');
+it('a data directory of 6aae9dd opens with every acknowledged write, and reopens after more writes', async () => {
+  const dataDir = join(directory, 'alone');
   mkdirSync(dataDir);
-  execFileSync('tar', ['-xzf', fixture, '-C', dataDir]);
+  execFileSync('tar', ['-xzf', fixturePath('folder-6aae9dd.tgz'), '-C', dataDir]);
   const failures: unknown[] = [];
   const open = () => openMember({ dataDir, onFatal: (error) => failures.push(error) });
   const first = await open();
@@ -44,117 +40,168 @@ it('a folder of the build before opens with all that was acknowledged, and again
   expect(failures).toEqual([]);
 });
 
-// A shallow clone has no history.
-const [run, needs] = hasHistory(withoutVersions)
-  ? [describe, '']
-  : [describe.skip, `NOT RUN, needs commit ${withoutVersions} (git fetch --unshallow): `];
-run(`${needs}three members of the build before, upgraded one by one`, () => {
-  const names = ['a', 'b', 'c'] as const;
-  type Name = (typeof names)[number];
-  const running = new Map<Name, ChildProcess>();
-  const urls = new Map<Name, string>();
-  const flags = new Map<Name, readonly string[]>();
+const names = ['a', 'b', 'c'];
 
-  const start = async (name: Name, main: string): Promise<void> => {
-    const args = [main, 'etcd', ...(flags.get(name) ?? [])];
-    running.set(name, spawn(process.execPath, args, { stdio: 'ignore' }));
-    await until(
-      () =>
-        fetch(`${urls.get(name) ?? ''}/health`).then(
+/** Returns the flags that make the three members one cluster, by member name. */
+async function clusterFlags() {
+  const peerUrls = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
+  const flagsOf = (name, i) => [
+    `--name=${name}`,
+    `--listen-peer-urls=${peerUrls[i]}`,
+    `--initial-advertise-peer-urls=${peerUrls[i]}`,
+    `--initial-cluster=${names.map((each, j) => `${each}=${peerUrls[j]}`).join()}`,
+  ];
+  return new Map(names.map((name, i) => [name, flagsOf(name, i)]));
+}
+
+for (const commit of ['6aae9dd', '3bf1aeac']) {
+  const [describeIfPossible, prefix] = hasHistory(commit)
+    ? [describe, '']
+    : [describe.skip, `NOT RUN, needs commit ${commit} (git fetch --unshallow): `];
+
+  describeIfPossible(`${prefix}a rolling upgrade of three members from ${commit}`, () => {
+    let earlier;
+    beforeAll(() => {
+      earlier = buildEarlier(commit, join(directory, commit));
+    }, 120_000);
+
+    const members = new Map();
+    afterEach(async () => {
+      for (const member of members.values()) await member.stop('SIGKILL');
+      members.clear();
+    });
+
+    async function startEtcd(name, main, url, flags) {
+      const child = spawn(
+        process.execPath,
+        [
+          main,
+          'etcd',
+          ...flags,
+          `--data-dir=${join(directory, commit, `etcd-${name}`)}`,
+          `--listen-client-urls=${url}`,
+          `--advertise-client-urls=${url}`,
+          '--heartbeat-interval=50',
+          '--election-timeout=500',
+        ],
+        { stdio: 'ignore' },
+      );
+      const closed = once(child, 'close');
+      const stop = (signal) => {
+        child.kill(signal);
+        return closed;
+      };
+      members.set(name, { url, stop });
+      const isHealthy = () =>
+        fetch(`${url}/health`).then(
           ({ ok }) => ok,
           () => false,
-        ),
-      60_000,
-    );
-  };
-  const stop = async (name: Name, signal: NodeJS.Signals): Promise<void> => {
-    const child = running.get(name);
-    running.delete(name);
-    if (!child) return;
-    const closed = once(child, 'close');
-    child.kill(signal);
-    await closed;
-  };
-  afterEach(async () => {
-    for (const name of names) await stop(name, 'SIGKILL');
-  });
+        );
+      await until(isHealthy, 60_000);
+    }
 
-  const base64 = (text: string): string => Buffer.from(text).toString('base64');
-  const ask = async (name: Name, path: string, body: object): Promise<Record<string, unknown>> => {
-    const answer = await fetch(`${urls.get(name) ?? ''}/v3/kv/${path}`, {
-      method: 'POST',
-      body: JSON.stringify(body),
-    });
-    if (!answer.ok) throw new Error(`${name} refuses: ${await answer.text()}`);
-    return (await answer.json()) as Record<string, unknown>; // as: the gateway answers with objects
-  };
+    async function callKv(name, method, body) {
+      const response = await fetch(`${members.get(name).url}/v3/kv/${method}`, {
+        method: 'POST',
+        body: JSON.stringify(body),
+      });
+      if (!response.ok) throw new Error(`${method} failed on ${name}: ${await response.text()}`);
+      return response.json();
+    }
 
-  /** What an old leader took and died with may have been lost with it: nobody knows, so clients write it again. */
-  const put = async (name: Name, text: string): Promise<void> => {
-    const body = { key: base64(text), value: base64(text) };
-    await ask(name, 'put', body).catch((error: unknown) => {
-      if (!String(error).includes('possibly due to previous leader failure')) throw error;
-      return ask(name, 'put', body);
-    });
-  };
+    /** The outcome of a write is unknown if its leader stopped, so clients retry that one error. */
+    async function put(name, key) {
+      const body = { key: base64(key), value: base64(key) };
+      await callKv(name, 'put', body).catch((error) => {
+        if (!String(error).includes('possibly due to previous leader failure')) throw error;
+        return callKv(name, 'put', body);
+      });
+    }
 
-  it('lose no write, and refuse none', async () => {
-    const earlierFolder = join(folder, 'earlier');
-    mkdirSync(earlierFolder);
-    const earlier = buildEarlier(withoutVersions, earlierFolder);
-    const ports = await freePorts(6);
-    const peers = names.map((name, i) => `${name}=http://127.0.0.1:${ports[i] ?? 0}`);
-    names.forEach((name, i) => {
-      const url = `http://127.0.0.1:${ports[i + 3] ?? 0}`;
-      const peerUrl = peers[i]?.slice(2) ?? '';
-      urls.set(name, url);
-      flags.set(name, [
-        `--name=${name}`,
-        `--data-dir=${join(folder, name)}`,
-        `--listen-client-urls=${url}`,
-        `--advertise-client-urls=${url}`,
-        `--listen-peer-urls=${peerUrl}`,
-        `--initial-advertise-peer-urls=${peerUrl}`,
-        `--initial-cluster=${peers.join()}`,
-        '--heartbeat-interval=50',
-        '--election-timeout=500',
-      ]);
-    });
-    await Promise.all(names.map((name) => start(name, earlier)));
+    it('loses and rejects no etcd write', async () => {
+      const flags = await clusterFlags();
+      const urls = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
+      const start = (name, main) =>
+        startEtcd(name, main, urls[names.indexOf(name)], flags.get(name));
+      await Promise.all(names.map((name) => start(name, earlier)));
 
-    // One writer a member; it rests while its member is restarted, as behind a load balancer.
-    const resting = new Set<Name>();
-    const written: string[] = [];
-    let isOver = false;
-    const write = async (name: Name): Promise<void> => {
-      for (let i = 0; !isOver && !resting.has(name); i++) {
-        const key = `${name} ${written.length} ${i}`;
-        await put(name, key);
-        written.push(key);
+      // Each member has one writer, which pauses while the member restarts, as it would behind a
+      // load balancer.
+      const paused = new Set();
+      const written = [];
+      async function write(name) {
+        for (let i = 0; !paused.has(name); i++) {
+          const key = `${name} ${written.length} ${i}`;
+          await put(name, key);
+          written.push(key);
+        }
       }
-    };
-    const writers = new Map(names.map((name) => [name, write(name)]));
-    for (const name of names) {
-      const before = written.length;
-      resting.add(name);
-      await writers.get(name);
-      await stop(name, 'SIGTERM');
-      await until(() => written.length > before + 5);
-      await start(name, program);
-      resting.delete(name);
-      writers.set(name, write(name));
-      const after = written.length;
-      await until(() => written.length > after + 5);
-    }
-    isOver = true;
-    await Promise.all(writers.values());
+      const writers = new Map(names.map((name) => [name, write(name)]));
+      for (const name of names) {
+        const before = written.length;
+        paused.add(name);
+        await writers.get(name);
+        await members.get(name).stop('SIGTERM');
+        await until(() => written.length > before + 5);
+        await start(name, program);
+        paused.delete(name);
+        writers.set(name, write(name));
+        const after = written.length;
+        await until(() => written.length > after + 5);
+      }
+      for (const name of names) paused.add(name);
+      await Promise.all(writers.values());
 
-    for (const name of names) {
-      const { kvs } = await ask(name, 'range', { key: base64('\0'), range_end: base64('\0') });
-      const found = (kvs as { key: string }[]).map(({ key }) =>
-        Buffer.from(key, 'base64').toString(),
-      ); // as: a range
-      expect(found.sort()).toEqual([...written].sort());
-    }
-  }, 180_000);
-});
+      for (const name of names) {
+        const { kvs } = await callKv(name, 'range', allKeys);
+        const found = kvs.map(({ key }) => Buffer.from(key, 'base64').toString());
+        expect(found.sort()).toEqual([...written].sort());
+      }
+    }, 180_000);
+
+    it('admits Pods through every member, also while an old member is the leader', async () => {
+      const flags = await clusterFlags();
+      async function start(name, main) {
+        const home = join(directory, commit, `serve-${name}`);
+        members.set(name, await startServer(main, home, flags.get(name)));
+      }
+      async function create(name, path, body) {
+        const { code, text } = await members.get(name).api.post(`/api/v1/${path}`, body);
+        expect({ code, text }).toMatchObject({ code: 201 });
+      }
+      async function isLeader(name) {
+        const { header, leader } = await members.get(name).etcd('maintenance/status');
+        return header.member_id === leader;
+      }
+      await Promise.all(names.map((name) => start(name, earlier)));
+      await create('a', 'namespaces', { metadata: { name: 'before' } });
+
+      const pods = [];
+      const oldMembers = new Set(names);
+      while (oldMembers.size > 0) {
+        // The leader is upgraded last, so that its controllers are the old ones for longest.
+        let [next] = oldMembers;
+        for (const name of oldMembers) if (!(await isLeader(name))) next = name;
+        oldMembers.delete(next);
+        await members.get(next).stop();
+        await start(next, program);
+        await create(next, 'namespaces', { metadata: { name: `during-${next}` } });
+        for (const namespace of ['default', 'before', `during-${next}`]) {
+          for (const name of names) {
+            const metadata = { name: `pod-${pods.length}` };
+            const spec = { containers: [{ name: 'web', image: 'nginx' }] };
+            await create(name, `namespaces/${namespace}/pods`, { metadata, spec });
+            pods.push(metadata.name);
+          }
+        }
+      }
+
+      for (const { api } of members.values()) {
+        const { items } = (await api.get('/api/v1/pods')).json;
+        expect(items.map(({ metadata }) => metadata.name).sort()).toEqual(pods.sort());
+        const account = '/api/v1/namespaces/before/serviceaccounts/default';
+        await until(async () => (await api.get(account)).code === 200, 30_000);
+      }
+    }, 180_000);
+  });
+}

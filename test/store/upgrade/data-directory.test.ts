@@ -1,0 +1,71 @@
+// Opens a data directory that commit 3bf1aeac wrote (see record.ts). Everything named `applied` is
+// in its database, and everything named `tail` is only in its WAL.
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { program } from '../../support/program.js';
+import { base64, fixturePath, readStore, startFixtureServer } from './server.js';
+
+let directory, expected, originalCa, server;
+const readCa = () => readFileSync(join(directory, 'data/pki/ca.crt'), 'utf8');
+
+beforeAll(() => {
+  directory = mkdtempSync(join(tmpdir(), 'frontdesk-upgrade-'));
+  execFileSync('tar', ['-xzf', fixturePath('data-3bf1aeac.tgz'), '-C', directory]);
+  expected = JSON.parse(readFileSync(join(directory, 'expected.json'), 'utf8'));
+  originalCa = readCa();
+});
+afterAll(() => {
+  rmSync(directory, { recursive: true });
+});
+
+describe.each(['first', 'second'])('a data directory of 3bf1aeac at its %s start', (start) => {
+  beforeAll(async () => {
+    server = await startFixtureServer(program, directory);
+  });
+  afterAll(() => server?.stop());
+
+  const logIn = async (name) =>
+    (await server.etcd('auth/authenticate', { name, password: `${name}-password` })).token;
+
+  it('has the same keys at each recorded revision, and the same leases, users and roles', async () => {
+    expect(await readStore(server, Object.keys(expected.store.keys))).toEqual(expected.store);
+  });
+
+  it('serves the same objects, including custom resources and encrypted Secrets', async () => {
+    const objects = {};
+    for (const path of Object.keys(expected.objects))
+      objects[path] = (await server.api.get(path)).json;
+    expect(objects).toMatchObject(expected.objects);
+  });
+
+  it('rejects reads below the compacted revision', async () => {
+    const range = { key: base64('a'), revision: expected.compactedRevision };
+    await expect(server.etcd('kv/range', range, await logIn('root'))).rejects.toThrow('compacted');
+  });
+
+  it.each(['applied', 'tail'])('limits the etcd user %s to its prefix', async (name) => {
+    const token = await logIn(name);
+    const put = (key) => server.etcd('kv/put', { key: base64(key) }, token);
+    await put(`/${name}/new`);
+    await expect(put('/other')).rejects.toThrow('permission denied');
+  });
+
+  it('keeps its CA and accepts the ServiceAccount token that it issued', async () => {
+    expect(readCa()).toBe(originalCa);
+    const { json } = await server.api.post('/apis/authentication.k8s.io/v1/tokenreviews', {
+      spec: { token: expected.token },
+    });
+    expect(json.status.user.username).toBe('system:serviceaccount:tail:robot');
+  });
+
+  it('keeps node ports allocated, and accepts new objects', async () => {
+    const { ports } = expected.objects['/api/v1/namespaces/tail/services/web'].spec;
+    const create = (spec) =>
+      server.api.post('/api/v1/namespaces/tail/services', { metadata: { name: start }, spec });
+    expect((await create({ type: 'NodePort', ports })).text).toContain('already allocated');
+    expect((await create({ type: 'NodePort', ports: [{ port: 80 }] })).code).toBe(201);
+  });
+});

@@ -1,0 +1,60 @@
+// The current build must offer everything that commit 3bf1aeac offered (see record.ts). It may
+// offer more.
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { fixturePath } from './server.js';
+import { readSurface } from './surface.js';
+import { findTypeBreaks } from './type-compatibility.js';
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url));
+const recorded = JSON.parse(readFileSync(fixturePath('surface-3bf1aeac.json'), 'utf8'));
+
+describe('the public surface of 3bf1aeac', () => {
+  let current;
+  beforeAll(async () => {
+    current = await readSurface(root);
+  }, 120_000);
+
+  it.each(Object.keys(recorded))('keeps all its %s', (part) => {
+    expect(recorded[part].filter((entry) => !current[part].includes(entry))).toEqual([]);
+  });
+});
+
+describe('the type declarations of 3bf1aeac', () => {
+  const runtimeExports = recorded.exports.map((entry) => entry.split(' ')[2]);
+  const directory = mkdtempSync(join(tmpdir(), 'frontdesk-types-'));
+  afterAll(() => {
+    rmSync(directory, { recursive: true });
+  });
+
+  function extract() {
+    const target = mkdtempSync(join(directory, 'package-'));
+    execFileSync('tar', ['-xzf', fixturePath('types-3bf1aeac.tgz'), '-C', target]);
+    return target;
+  }
+
+  it('are compatible with the current ones', () => {
+    expect(findTypeBreaks(extract(), root, runtimeExports)).toEqual([]);
+  });
+
+  it('are reported as broken by a removed option, a removed export or a new required parameter', () => {
+    const changed = extract();
+    const file = join(changed, 'dist/bundle/types/store/start-store.d.ts');
+    const text = readFileSync(file, 'utf8')
+      .replace('dataDir?', 'directory?')
+      .replace('export type { Clock };', '')
+      .replace('options?: StoreOptions', 'options: StoreOptions | undefined, name: string');
+    writeFileSync(file, text);
+    expect(findTypeBreaks(extract(), changed, runtimeExports)).toEqual(
+      expect.arrayContaining([
+        'StoreOptions.dataDir: string is missing',
+        'Clock is not exported',
+        'startStore is not assignable to its old type',
+      ]),
+    );
+  });
+});
