@@ -1,8 +1,9 @@
-// The package as `npm pack` makes it, in an empty folder: nothing of this repository beside it but the two small packages it needs
-// in memory. lmdb, which is native, is not there at all.
+// Unpacks the result of `npm pack` into an empty project, without using a registry. Only js-yaml and
+// re2js are linked at first, which shows that the other dependencies are loaded on first use.
+// install.long.test.ts covers real installs.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,30 +13,32 @@ import typescript from 'typescript';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const packages = join(root, 'node_modules');
-let folder = '';
+let project = '';
 
 const run = (
   command: string,
   args: readonly string[],
 ): Promise<{ stdout: string; stderr: string }> =>
   promisify(execFile)(command, args, {
-    cwd: folder,
-    env: { PATH: process.env['PATH'], HOME: folder },
+    cwd: project,
+    env: { PATH: process.env['PATH'], HOME: project },
   });
 
 const link = (name: string): Promise<void> =>
-  symlink(join(packages, name), join(folder, 'node_modules', name));
+  symlink(join(packages, name), join(project, 'node_modules', name));
+
+const inPackage = (path: string): string => join(project, 'node_modules', 'frontdesk', path);
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'frontdesk-package-'));
+  project = await mkdtemp(join(tmpdir(), 'frontdesk-package-'));
   const packing = ['pack', root, '--ignore-scripts', '--silent'];
   const { stdout: archive } = await run('npm', packing);
-  await mkdir(join(folder, 'node_modules', 'frontdesk'), { recursive: true });
+  await mkdir(join(project, 'node_modules', 'frontdesk'), { recursive: true });
   const unpack = ['-xzf', archive.trim(), '--strip-components=1', '-C', 'node_modules/frontdesk'];
   await run('tar', unpack);
   await Promise.all(['js-yaml', 're2js'].map(link));
 });
-afterAll(() => rm(folder, { recursive: true }));
+afterAll(() => rm(project, { recursive: true }));
 
 const namespacesOf = `
   const cluster = await startCluster();
@@ -43,20 +46,20 @@ const namespacesOf = `
   await cluster.stop();
 `;
 
-it('starts a cluster for a module that imports it, and lets the process end', async () => {
+it('starts a cluster from an ES module and leaves no handle open', async () => {
   const text = `import { startCluster } from 'frontdesk';${namespacesOf}
-const left = process.getActiveResourcesInfo().filter((name) => name !== 'PipeWrap'); // to this test
+const left = process.getActiveResourcesInfo().filter((name) => name !== 'PipeWrap');
 console.log(items.length, left);`;
-  await writeFile(join(folder, 'module.mjs'), text);
+  await writeFile(join(project, 'module.mjs'), text);
   expect((await run(process.execPath, ['module.mjs'])).stdout).toBe('4 []\n');
 });
 
-it('leaves no kubeconfig behind when the program ends before the cluster is stopped', async () => {
+it('removes its kubeconfig files if the process exits before the clusters are stopped', async () => {
   const text = `import { startCluster } from 'frontdesk';
 const clusters = await Promise.all(Array.from({ length: 12 }, () => startCluster()));
 for (const { kubeconfigPath } of clusters) console.log(kubeconfigPath);
 setImmediate(() => process.exit());`;
-  await writeFile(join(folder, 'exits.mjs'), text);
+  await writeFile(join(project, 'exits.mjs'), text);
   const { stdout, stderr } = await run(process.execPath, ['exits.mjs']);
   const paths = stdout.trim().split('\n');
   expect(paths).toHaveLength(12);
@@ -64,17 +67,33 @@ setImmediate(() => process.exit());`;
   expect(stderr).toBe('');
 });
 
-it('starts a cluster under jest as it comes, without flags', async () => {
-  await writeFile(join(folder, 'package.json'), '{}');
+it('works under jest with CommonJS and no flags, including the dependencies that load on first use', async () => {
+  await writeFile(join(project, 'package.json'), '{}');
+  await Promise.all(['@grpc', 'express', 'prom-client'].map(link));
   const text = `const { startCluster } = require('frontdesk');
-test('a cluster', async () => {${namespacesOf}expect(items).toHaveLength(4) });`;
-  await writeFile(join(folder, 'cluster.test.js'), text);
-  await run(process.execPath, [join(packages, 'jest', 'bin', 'jest.js'), '--rootDir', folder]);
+const { startStore } = require('frontdesk/store');
+const https = require('node:https');
+test('a cluster', async () => {${namespacesOf}expect(items).toHaveLength(4) });
+test('metrics', async () => {
+  const cluster = await startCluster();
+  const pem = (name) => Buffer.from(cluster.kubeconfig.match(name + '-data: "?([^"\\\\s]+)')[1], 'base64');
+  const tls = { ca: pem('authority'), cert: pem('certificate'), key: pem('key') };
+  const response = await new Promise((resolve) => https.get(cluster.url + '/metrics', tls, resolve));
+  expect((await response.toArray()).join('')).toContain('process_cpu_seconds_total');
+  await cluster.stop();
+}, 30_000);
+test('the etcd API', async () => {
+  const store = await startStore();
+  expect((await fetch(store.url + '/health')).status).toBe(200);
+  await store.stop();
+}, 30_000);`;
+  await writeFile(join(project, 'cluster.test.js'), text);
+  await run(process.execPath, [join(packages, 'jest', 'bin', 'jest.js'), '--rootDir', project]);
 });
 
-it('has types for both ways that modules are found', async () => {
+it('has types for the nodenext and bundler module resolutions', async () => {
   await writeFile(
-    join(folder, 'typed.ts'),
+    join(project, 'typed.ts'),
     `import { startCluster, type ClusterOptions } from 'frontdesk';
 import { startStore } from 'frontdesk/store';
 const options: ClusterOptions = { securePort: 0, storageLayout: 'kubernetes', requestTimeout: '5s' };
@@ -96,20 +115,46 @@ await startCluster({ securePort: url + revision });
       ...flags,
       'typed.ts',
     ]);
-  await writeFile(join(folder, 'package.json'), '{ "type": "module" }');
+  await writeFile(join(project, 'package.json'), '{ "type": "module" }');
   await check('--module', 'nodenext', '--lib', 'es2023', '--types', 'node', '--skipLibCheck');
-  // Without Node's types, and with a look into the declarations themselves.
+  // This run has no @types/node, and it also checks the declaration files themselves.
   const bundler = ['--module', 'esnext', '--moduleResolution', 'bundler'];
   await check(...bundler, '--lib', 'es2023,dom', '--skipDefaultLibCheck');
 });
 
 it.each(['frontdesk', 'frontdesk/store', 'frontdesk/testing'])(
-  'has the types of %s for projects that do not look at exports',
+  'has the types of %s for projects whose module resolution ignores exports',
   (name) => {
     const old = { moduleResolution: 'node' };
-    const { options } = typescript.convertCompilerOptionsFromJson(old, folder);
-    const from = join(folder, 'typed.ts');
+    const { options } = typescript.convertCompilerOptionsFromJson(old, project);
+    const from = join(project, 'typed.ts');
     const found = typescript.resolveModuleName(name, from, options, typescript.sys);
     expect(found.resolvedModule?.resolvedFileName).toMatch(/\.d\.ts$/);
   },
 );
+
+it('ships NOTICE and the license of every bundled package', async () => {
+  expect(await readFile(inPackage('NOTICE'), 'utf8')).toContain('The Kubernetes Authors');
+  // The source map lists what is in the bundle, independently of how the licenses are collected.
+  const bundled = new Set(['preact', '@preact/signals', '@kubernetes/client-node']);
+  const { sources } = JSON.parse(
+    await readFile(inPackage('dist/bundle/commonjs/all.js.map'), 'utf8'),
+  );
+  for (const source of sources) {
+    const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1];
+    if (name !== undefined) bundled.add(name);
+  }
+  expect(bundled).toContain('jose');
+
+  const licenses = await readFile(inPackage('THIRD_PARTY_LICENSES'), 'utf8');
+  for (const name of bundled) {
+    const section = new RegExp(`^${name} \\d.*\n=+\n([^]*?)(?:^={100}|$(?![^]))`, 'm').exec(
+      licenses,
+    );
+    expect(`${name}: ${section?.[1]}`).toMatch(
+      /Permission is hereby|Permission to use|Redistribution and use|Apache License/,
+    );
+  }
+  const { dependencies } = JSON.parse(await readFile(inPackage('package.json'), 'utf8'));
+  expect(Object.keys(dependencies).filter((name) => bundled.has(name))).toEqual([]);
+});
