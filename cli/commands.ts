@@ -89,6 +89,12 @@ export const commands: Readonly<Record<string, Command>> = {
     load: async () => (await import('./past/blame.js')).blame,
     flags: clientFlags('blame'),
   },
+  open: {
+    usage: 'PATH [FLAGS]',
+    does: 'serve an etcd snapshot or data directory as a read-only Kubernetes API',
+    load: async () => (await import('./open.js')).open,
+    flags: async () => (await import('./open-flags.js')).openFlags,
+  },
   snapshot: {
     usage: 'save|status|restore FILE [FLAGS]',
     does: 'back up and restore a store',

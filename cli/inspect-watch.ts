@@ -6,6 +6,7 @@ import type { ClientArguments } from './client-flags.js';
 import { describeField } from './field-text.js';
 import { documentOf, endpoint, fitted, roomBehind, shownPart, type ShownKey } from './inspected.js';
 import { paint } from './paint.js';
+import { printable } from './printable.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -39,15 +40,16 @@ export async function followChanges(
 
 function lineOf(change: Change, kv: ShownKey, flags: Flags, now: Date): string {
   const verb = verbOf(change);
+  const key = printable(kv.key);
   const head = [
     paint('quiet', now.toTimeString().slice(0, 8)),
     String(change.revision).padStart(6),
     paint(verb, verb),
-    kv.key,
+    key,
   ].join('  ');
   if (verb !== 'update' || flags['keys-only'] === true) return head;
   const before = change.before === undefined ? undefined : shownPart(change.before, flags);
-  const length = 8 + 2 + Math.max(6, String(change.revision).length) + 2 + 6 + 2 + kv.key.length;
+  const length = 8 + 2 + Math.max(6, String(change.revision).length) + 2 + 6 + 2 + key.length;
   const used = length + 2;
   return `${head}  ${fitted(describeFields(before, kv, roomBehind(used)), used)}`;
 }

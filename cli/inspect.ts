@@ -4,6 +4,9 @@ import { ApiClient } from './api-client.js';
 import { parseClientArguments, type ClientArguments } from './client-flags.js';
 import { followChanges } from './inspect-watch.js';
 import { describeKey, documentOf, endpoint, shownPart, type ShownKey } from './inspected.js';
+import { printable } from './printable.js';
+import { summaryText } from './summary-text.js';
+import type { KeySummary } from '../apiserver/storage/key-summary.js';
 import { UsageError } from '../apiserver/flags/config.js';
 
 type Flags = ClientArguments['flags'];
@@ -15,9 +18,22 @@ export async function inspect(argv: readonly string[]): Promise<number> {
   const [prefix = '/registry/'] = words;
   if (flags.history !== undefined) await showHistory(client, flags.history, flags);
   else if (flags.watch === true) await followChanges(client, prefix, flags);
+  else if (process.stdout.isTTY && !selectsKeys(argv, words)) await showSummary(client);
   else await showKeys(client, prefix, flags);
   client.close();
   return 0;
+}
+
+/** Every argument but `--kubeconfig` asks for individual keys. */
+const selectsKeys = (argv: readonly string[], words: readonly string[]): boolean =>
+  words.length > 0 || argv.some((it) => it.startsWith('-') && !it.startsWith('--kubeconfig'));
+
+async function showSummary(client: ApiClient): Promise<void> {
+  // Safe because this is the response of our own endpoint.
+  const summary = (await client.json({ path: `${endpoint}?summary=1` })) as KeySummary;
+  process.stdout.write(
+    `${summaryText(summary)}\nShow keys and values with: frontdesk inspect PREFIX\n`,
+  );
 }
 
 async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
@@ -58,13 +74,14 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
     process.stdout.write(await documentOf(document, flags.output));
     return;
   }
+  const name = printable(key);
   if (events.length === 0 && compactRevision === 0)
     throw new Error(
-      `there was never a key ${key}; frontdesk inspect --keys-only lists those there are`,
+      `there was never a key ${name}; frontdesk inspect --keys-only lists those there are`,
     );
-  process.stdout.write(`# ${key} at revision ${revision}; compacted up to ${compactRevision}\n`);
+  process.stdout.write(`# ${name} at revision ${revision}; compacted up to ${compactRevision}\n`);
   if (events.length === 0)
-    process.stdout.write(`no change since; frontdesk inspect ${key} shows what is there\n`);
+    process.stdout.write(`no change since; frontdesk inspect ${name} shows what is there\n`);
   for (const event of shown) {
     const value = 'kv' in event ? describeKey(event.kv) : '';
     process.stdout.write(`${event.type} at revision ${event.revision}\n${value}`);

@@ -9,8 +9,13 @@ export interface ShownKey {
   readonly createRevision?: number;
   readonly modRevision?: number;
   readonly version?: number;
-  /** What was stored, when it is JSON; else `bytes` has it in base64. */
+  /** `protobuf` for a value that kube-apiserver stored in that format. */
+  readonly encoding?: string;
+  /** The prefix of an encrypted value, such as `k8s:enc:aesgcm:v1:key1`. */
+  readonly encryption?: string;
+  /** The decoded value, if the server can decrypt and decode it. */
   readonly value?: unknown;
+  /** The stored bytes in base64, if they are encrypted or cannot be decoded. */
   readonly bytes?: string;
 }
 
@@ -42,7 +47,10 @@ export function describeKey(shown: ShownKey): string {
       ? ''
       : `  create ${String(createRevision)}  mod ${String(modRevision)}  version ${version}`;
   const text = value === undefined ? bytes : JSON.stringify(value);
-  return `${key}${revisions}\n${text === undefined ? '' : `  ${fitted(text, 2)}\n`}`;
+  const formats = [shown.encoding, shown.encryption].map((it) =>
+    it === undefined ? '' : `  ${it}`,
+  );
+  return `${printable(key + revisions + formats.join(''))}\n${text === undefined ? '' : `  ${fitted(text, 2)}\n`}`;
 }
 
 /** Characters that the terminal's line has left behind `used` ones; a pipe takes all. */

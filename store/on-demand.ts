@@ -4,6 +4,7 @@ import type { Restored, RestoreOptions } from './backup/restore.js';
 import type { BackupStatus } from './backup/status.js';
 import type { EtcdClientOptions } from './etcd-client/connect.js';
 import type { EtcdApi, EtcdApiOptions } from './etcd-api.js';
+import type { OpenBackupOptions } from './import-etcd/open-backup.js';
 import type { KeyValueStore } from './kv.js';
 import type { StoreNode } from './node.js';
 import type { PeersOptions } from './consensus/peers/peers.js';
@@ -45,4 +46,9 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
 /** What a backup holds. Errors: those of backup/status.ts. */
 export async function statusOfBackup(path: string): Promise<BackupStatus> {
   return (await import('./backup/status.js')).statusOfBackup(path);
+}
+
+/** Opens a snapshot or the data directory of a stopped etcd for reading. */
+export async function openBackup(options: OpenBackupOptions): Promise<KeyValueStore> {
+  return (await import('./import-etcd/open-backup.js')).openBackup(options);
 }

@@ -75,6 +75,7 @@ export function createApi(
     validator,
     admission: createAdmission(config, ground, parts),
     convertByWebhook: convertBy(calling.client, calling.services, lifetime.signal, randomUUID),
+    skipsConversionWebhooks: ground.isBackup === true,
     authorizer,
     ruleResolver: authorizer,
     reviewToken: (token, audiences, whom) =>

@@ -23,6 +23,8 @@ export interface Surroundings {
 }
 
 export interface Ground extends OpenStore, Surroundings {
+  /** The store is a backup: writes are rejected and no webhook is called. */
+  readonly isBackup?: true;
   readonly trace: Trace;
   /** Undefined: values lie in the store as they are. */
   readonly encrypted: Encrypted | undefined;

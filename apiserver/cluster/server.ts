@@ -22,6 +22,7 @@ import { firstAddress, servingHosts } from '../pki/hosts.js';
 import { signerWith, type Pki } from '../pki/pki.js';
 import { localClient } from '../rest/local-client.js';
 import type { RestDeps } from '../rest/rest-deps.js';
+import { detectLayout } from '../storage/detect-layout.js';
 import { Timeline } from '../storage/timeline.js';
 import { systemClock, Trace } from '../../store/index.js';
 import { chooseAdmission } from './admission-plugins.js';
@@ -121,10 +122,21 @@ export async function startServer(
   }
 }
 
-async function serve(config: Config, ground: Ground): Promise<RunningServer> {
+/** The keys that a store already has decide the layout. `--storage-layout` applies to a new store. */
+async function withDetectedLayout(config: Config, ground: Ground): Promise<Config> {
+  if (ground.inMemory) return config;
+  const detect = () => detectLayout(ground.store, config.keyRoot, config.storageLayout);
+  return {
+    ...config,
+    storageLayout: await untilStoreAnswers(detect, ground.clock, ground.starting),
+  };
+}
+
+async function serve(given: Config, ground: Ground): Promise<RunningServer> {
   const { lifetime, credentials } = ground;
   const { signal } = lifetime;
-  const controllers = chosenControllers(config.controllers);
+  const controllers = chosenControllers(given.controllers);
+  const config = await withDetectedLayout(given, ground);
   const pki = await openOwnPki(config);
   const accountTokens = new AccountTokens(config.accountTokens, ground.clock);
   const bootstrapTokens = new BootstrapTokens(ground.clock);

@@ -4,6 +4,7 @@ import { parseOwnJson } from '../object/json.js';
 import { isJsonObject } from '../object/kube-object.js';
 import type { Column } from '../kinds/resource.js';
 import { laterTurn } from '../storage/later-turn.js';
+import { protobufToJson } from '../storage/stored-protobuf.js';
 
 export interface ObjectTable {
   readonly columns: readonly string[];
@@ -59,7 +60,7 @@ function cellsOf(
   nowMs: number,
 ): string[] | undefined {
   try {
-    const object = parseOwnJson(decoder.decode(value));
+    const object = parseOwnJson(decoder.decode(protobufToJson(value)));
     if (!isJsonObject(object)) return undefined;
     return columns.map(({ cell }) => String(cell(object, nowMs) ?? '<none>'));
   } catch {

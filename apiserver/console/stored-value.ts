@@ -1,5 +1,6 @@
 // A stored value as people read it.
 import { yamlOf } from '../http/answers/yaml-body.js';
+import { protobufToJson } from '../storage/stored-protobuf.js';
 
 const decoder = new TextDecoder();
 /** More is not taken apart: it would hold up everybody. */
@@ -8,11 +9,11 @@ const shownBytesMax = 64 * 1024;
 
 export const isTakenApart = (value: Uint8Array): boolean => value.length <= parsedBytesMax;
 
-/** Undefined: it is no JSON, or too long. */
+/** Undefined: it is neither JSON nor protobuf, or too long. */
 export function objectOf(value: Uint8Array): unknown {
   if (!isTakenApart(value)) return undefined;
   try {
-    return JSON.parse(decoder.decode(value));
+    return JSON.parse(decoder.decode(protobufToJson(value)));
   } catch {
     return undefined;
   }
@@ -23,7 +24,7 @@ export const kindOf = (object: unknown): unknown =>
 
 /** Objects as people write them; of a long one the beginning as it is stored; what is no text in base64. */
 export function textOf(value: Uint8Array): string {
-  if (objectOf(value) !== undefined) return Buffer.from(yamlOf(value)).toString();
+  if (objectOf(value) !== undefined) return Buffer.from(yamlOf(protobufToJson(value))).toString();
   const start = value.subarray(0, shownBytesMax);
   const isText = start[0] === 0x7b; // {
   const text = isText ? decoder.decode(start) : Buffer.from(start).toString('base64');

@@ -1,5 +1,6 @@
 // What data cannot say about CustomResourceDefinitions: names the server completes, what each update keeps, the
 // finalizer that holds a definition until its instances are gone. Checks are in definition-checks.ts.
+import { crdFromV1beta1 } from './crd-v1beta1.js';
 import { invalid, required, type FieldError } from '../object/field-error.js';
 import { cloneJson } from '../object/json.js';
 import type { KubeObject } from '../object/kube-object.js';
@@ -22,6 +23,7 @@ export const customResourceDefinition: Kind = {
   categories: ['api-extensions'],
   hasGeneration: true,
   kubernetesPath: 'apiextensions.k8s.io/customresourcedefinitions',
+  upgrade: (crd) => (crd.apiVersion === 'apiextensions.k8s.io/v1beta1' ? crdFromV1beta1(crd) : crd),
   repair: definitionFromBeta,
   applyDefaults,
   prepareForCreate: (object) => {

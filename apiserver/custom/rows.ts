@@ -78,6 +78,18 @@ export function customResources(definition: CustomDefinition, ground: CustomGrou
   };
 }
 
+/**
+ * Like `customResources`, but never calls a conversion webhook. A CRD that has one is served in its
+ * storage version only, and each object keeps the version in which it was stored.
+ */
+export function storedResources(definition: CustomDefinition, ground: CustomGround): CustomRows {
+  const made = customResources(definition, ground);
+  if (made.stored?.converter === undefined) return made;
+  const stored = { ...made.stored };
+  delete stored.converter;
+  return { ...made, rows: [stored], stored };
+}
+
 function rowOf(
   definition: CustomDefinition,
   version: CustomVersion,

@@ -2,6 +2,7 @@
 // /inspect, sees what lies there.
 import { largeBytes, laterTurn, shareTurn } from '../storage/later-turn.js';
 import { StoreAround } from '../storage/store-around.js';
+import type { DecryptingStore } from '../storage/value-notes.js';
 import { decodeKey } from '../storage/store-keys.js';
 import type {
   KeyValue,
@@ -25,7 +26,7 @@ export interface Sealing {
   readonly resourceOf: (storeKey: string) => SealedResource | undefined;
 }
 
-export class SealedStore extends StoreAround {
+export class SealedStore extends StoreAround implements DecryptingStore {
   readonly #sealing: Sealing;
 
   constructor(store: KeyValueStore, sealing: Sealing) {
@@ -50,6 +51,12 @@ export class SealedStore extends StoreAround {
       for (const event of batch.events) events.push(await this.#openEvent(event));
       yield { ...batch, events };
     }
+  }
+
+  /** Returns the plaintext of a value, or the value itself if it cannot be decrypted. */
+  decrypt({ key, value }: KeyValue): Uint8Array {
+    const resource = this.#resourceOf(key);
+    return resource === undefined ? value : openValue(this.#sealing.keys()(resource), value, key);
   }
 
   #seal(op: Op): Op {

@@ -83,7 +83,7 @@ const pages: Readonly<Record<string, (parts: AppParts) => RouteHandler>> = {
   '/inspect/v1/keys':
     ({ store, keyRoot, changes }) =>
     (call) =>
-      inspectReply(call, store, keyRoot, changes.authorizer),
+      inspectReply(call, { store, apiStore: changes.deps.store, keyRoot }, changes.authorizer),
   '/inspect/v1/changes':
     ({ changes }) =>
     (call) =>

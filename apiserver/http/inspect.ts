@@ -1,7 +1,8 @@
-// /inspect/v1/keys: the store as it is, for teaching and repair: ?prefix= lists keys with their revisions
-// and values, ?history=KEY every revision of a key that is not compacted, ?watch=1 follows the prefix (with before=1 each
-// change comes with the value that it replaced).
-// One JSON object a line where it streams. Admins only: values are served unfiltered.
+// /inspect/v1/keys shows the store's keys with their revisions and values, to administrators only.
+//   ?prefix=P     lists keys
+//   ?summary=1    counts the keys per resource
+//   ?history=KEY  lists the revisions of a key that are not compacted
+//   ?watch=1      streams the changes below the prefix as JSON lines; before=1 adds the old value
 import type { Authorizer } from '../access/authorizer.js';
 import { isAdministrator } from '../access/impersonation.js';
 import { badRequest, forbidden, gone } from '../object/api-error.js';
@@ -13,38 +14,51 @@ import {
   type WatchEvent,
   type WatchQuery,
 } from '../../store/index.js';
+import { summarizeKeys } from '../storage/key-summary.js';
 import { toApiError } from '../storage/store-failure.js';
+import { isProtobuf, protobufToJson } from '../storage/stored-protobuf.js';
+import { isEncrypted, type DecryptingStore } from '../storage/value-notes.js';
 import type { Call, Output, Reply } from './call.js';
 import { ChunkBuilder } from './answers/chunk-builder.js';
-import { indentChunks, prefersPretty } from './answers/json-body.js';
+import { indentChunks, jsonReply, prefersPretty } from './answers/json-body.js';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const keysMax = 10_000;
+const encryptionPrefix = /^k8s:enc:\w+:v\d+:[^:]*/;
+
+export interface InspectDeps {
+  /** Returns values as they are stored. */
+  readonly store: KeyValueStore;
+  readonly apiStore: DecryptingStore;
+  readonly keyRoot: string;
+}
 
 export async function inspectReply(
   call: Call,
-  store: KeyValueStore,
-  keyRoot: string,
+  deps: InspectDeps,
   authorizer: Authorizer,
 ): Promise<Reply> {
   if (!(await isAdministrator(authorizer, call.user)))
     throw forbidden({ group: '', plural: 'keys' }, '', 'only administrators may inspect the store');
   try {
-    return await answer(call, store, keyRoot);
+    return await answer(call, deps);
   } catch (error) {
     throw toApiError(error);
   }
 }
 
-async function answer(call: Call, store: KeyValueStore, keyRoot: string): Promise<Reply> {
+async function answer(call: Call, deps: InspectDeps): Promise<Reply> {
+  const { store, keyRoot } = deps;
+  if (call.query.get('summary') === '1')
+    return jsonReply(call, await summarizeKeys(store, keyRoot));
   const key = call.query.get('history');
-  if (key !== null) return history(call, store, encoder.encode(key));
+  if (key !== null) return history(call, deps, encoder.encode(key));
   const prefix = call.query.get('prefix') ?? `${keyRoot}/`;
   if (prefix === '') throw badRequest('prefix must not be empty');
   const watch = call.query.get('watch');
-  if (watch !== null && watch !== '0' && watch !== 'false') return follow(call, store, prefix);
-  return list(call, store, encoder.encode(prefix));
+  if (watch !== null && watch !== '0' && watch !== 'false') return follow(call, deps, prefix);
+  return list(call, deps, encoder.encode(prefix));
 }
 
 /**
@@ -76,48 +90,59 @@ function inParts<Row>(
   };
 }
 
-/** `value` is the text that is stored, if it is JSON; anything else is shown as `bytes`, in base64. */
-function show(kv: KeyValue): string {
-  const about = JSON.stringify({
+function show(kv: KeyValue, { apiStore }: InspectDeps): string {
+  const plain = isEncrypted(kv.value) ? (apiStore.decrypt?.(kv) ?? kv.value) : kv.value;
+  const json = jsonLine(protobufToJson(plain));
+  const encryption = encryptionPrefix.exec(decoder.decode(kv.value.subarray(0, 256)))?.[0];
+  const fields = JSON.stringify({
     key: decoder.decode(kv.key),
     createRevision: kv.createRevision,
     modRevision: kv.modRevision,
     version: kv.version,
-    ...(kv.lease === 0n ? {} : { lease: kv.lease.toString(16) }),
+    lease: kv.lease === 0n ? undefined : kv.lease.toString(16),
+    encoding: isProtobuf(plain) ? 'protobuf' : undefined,
+    encryption,
+    // The ciphertext is included so that encryption at rest can be verified.
+    bytes:
+      json === undefined || encryption !== undefined
+        ? Buffer.from(kv.value).toString('base64')
+        : undefined,
   });
-  return `${about.slice(0, -1)},${shownValue(kv.value)}}`;
+  return json === undefined ? fields : `${fields.slice(0, -1)},"value":${json}}`;
 }
 
-function shownValue(bytes: Uint8Array): string {
+/** Returns JSON text without line breaks, or undefined if the bytes are not JSON. */
+function jsonLine(bytes: Uint8Array): string | undefined {
   const text = decoder.decode(bytes);
   try {
-    const value: unknown = JSON.parse(text);
-    // Where answers are lines, one must not end in the middle.
-    return `"value":${/[\r\n]/.test(text) ? JSON.stringify(value) : text}`;
+    JSON.parse(text);
+    // A line break in valid JSON is always whitespace between tokens.
+    return text.replace(/[\r\n]/g, '');
   } catch {
-    return `"bytes":"${Buffer.from(bytes).toString('base64')}"`;
+    return undefined;
   }
 }
 
-async function list(call: Call, store: KeyValueStore, prefix: Uint8Array): Promise<Reply> {
+async function list(call: Call, deps: InspectDeps, prefix: Uint8Array): Promise<Reply> {
   const limit = Math.min(Number(call.query.get('limit')) || keysMax, keysMax);
-  const { revision, kvs, count } = await store.range({
+  const { revision, kvs, count } = await deps.store.range({
     key: prefix,
     end: prefixEnd(prefix),
     limit,
   });
-  return inParts(call, { revision, count }, 'keys', kvs, show);
+  return inParts(call, { revision, count }, 'keys', kvs, (kv) => show(kv, deps));
 }
 
 interface PastEvent extends WatchEvent {
   readonly revision: number;
 }
 
-const showPast = ({ type, revision, kv }: PastEvent): string =>
-  `{"type":"${type}","revision":${revision}${type === 'put' ? `,"kv":${show(kv)}` : ''}}`;
+const showPast = ({ type, revision, kv }: PastEvent, deps: InspectDeps): string =>
+  `{"type":"${type}","revision":${revision}${type === 'put' ? `,"kv":${show(kv, deps)}` : ''}}`;
 
 /** A watch from the oldest revision kept, ended by the first mark that says everything up to now was sent. */
-async function history(call: Call, store: KeyValueStore, key: Uint8Array): Promise<Reply> {
+async function history(call: Call, deps: InspectDeps, key: Uint8Array): Promise<Reply> {
+  const { store } = deps;
   const { compactRevision, revision } = await store.status();
   const stop = new AbortController();
   const events: PastEvent[] = [];
@@ -131,10 +156,10 @@ async function history(call: Call, store: KeyValueStore, key: Uint8Array): Promi
   }
   stop.abort();
   const head = { key: decoder.decode(key), revision, compactRevision };
-  return inParts(call, head, 'events', events, showPast);
+  return inParts(call, head, 'events', events, (event) => showPast(event, deps));
 }
 
-function follow(call: Call, store: KeyValueStore, prefix: string): Reply {
+function follow(call: Call, deps: InspectDeps, prefix: string): Reply {
   return {
     type: 'stream',
     code: 200,
@@ -149,22 +174,23 @@ function follow(call: Call, store: KeyValueStore, prefix: string): Reply {
         end: prefixEnd(encoder.encode(prefix)),
         prevKv: call.query.get('before') === '1',
       };
-      void pump(store, query, output, stop.signal);
+      void pump(deps, query, output, stop.signal);
     },
   };
 }
 
 async function pump(
-  store: KeyValueStore,
+  deps: InspectDeps,
   query: WatchQuery,
   output: Output,
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    for await (const { revision, events } of store.watch(query, signal)) {
+    for await (const { revision, events } of deps.store.watch(query, signal)) {
       for (const { type, kv, prevKv } of events) {
-        const shown = type === 'put' ? show(kv) : JSON.stringify({ key: decoder.decode(kv.key) });
-        const before = prevKv === undefined ? '' : `,"before":${show(prevKv)}`;
+        const shown =
+          type === 'put' ? show(kv, deps) : JSON.stringify({ key: decoder.decode(kv.key) });
+        const before = prevKv === undefined ? '' : `,"before":${show(prevKv, deps)}`;
         const line = `{"type":"${type}","revision":${revision},"kv":${shown}${before}}\n`;
         if (!output.write(encoder.encode(line))) await output.drained();
       }

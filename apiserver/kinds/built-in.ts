@@ -86,6 +86,8 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
       kubernetesPath: kind.kubernetesPath ?? row.plural,
       apiVersion: kind.storedVersion ?? apiVersionOf(group, version),
       kind: row.kind,
+      // Most beta versions differ from the stable one only in their name.
+      upgrade: kind.upgrade ?? ((object) => object),
       ...(conversion === undefined ? {} : { conversion }),
       ...(kind.repair === undefined ? {} : { repair: kind.repair }),
     },

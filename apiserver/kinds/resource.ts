@@ -51,6 +51,8 @@ export interface StorageRow {
     readonly fromStored: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
     readonly toStored: (object: KubeObject) => KubeObject;
   };
+  /** Converts an object that kube-apiserver stored in another version than `apiVersion`. */
+  readonly upgrade?: (object: KubeObject) => KubeObject;
   /** What a read mends in place when this row serves the stored version; false: nothing was amiss. */
   readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
   /** Takes away, in place, what only other versions know: admission may have looked at the object in theirs. */

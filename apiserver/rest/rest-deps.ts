@@ -35,6 +35,8 @@ export interface RestDeps {
   readonly validator: Validator;
   /** For custom resources whose versions a webhook converts. */
   readonly convertByWebhook: ConvertByWebhook;
+  /** Serves such resources only as they are stored, so that no webhook is called. */
+  readonly skipsConversionWebhooks?: boolean;
   readonly admission: AdmissionChain;
   /** For access reviews. */
   readonly authorizer: Authorizer;

@@ -1,11 +1,17 @@
 // Codec: objects <-> stored bytes <-> served bytes. Stored: compact JSON in a fixed head
 // (`{"kind":..,"apiVersion":..,"metadata":{`) without resourceVersion. Served: the same bytes with the
 // resourceVersion slipped in after the head, so that a read never parses or prints an object.
-import type { JsonObject, KubeObject, ObjectMeta } from '../object/kube-object.js';
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubeObject,
+  type ObjectMeta,
+} from '../object/kube-object.js';
 import { parseOwnJson, stringifyJson } from '../object/json.js';
 import { JsonGaps, type InsteadOfCopies } from '../object/json-gaps.js';
 import { metadataSpans } from '../object/metadata-span.js';
 import { sharedText } from '../object/shared-json.js';
+import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
 import { asReadNow, unreadable } from './value-notes.js';
 
 /** What a served kind's objects look like in the store and on the wire. */
@@ -14,6 +20,8 @@ export interface ObjectForm {
   readonly kind: string;
   readonly storedApiVersion: string;
   readonly storedKind: string;
+  /** Converts an object that kube-apiserver stored in another version than `storedApiVersion`. */
+  readonly upgrade?: (object: KubeObject) => KubeObject;
   /** Only when the stored form is another version. */
   readonly fromStored?: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
   /** In place, of what is stored as it is served; false: it was all right, so its bytes may be served. */
@@ -74,7 +82,8 @@ export class Codec {
 
   /** False: written in another version than the one written now, so even an update that changes nothing rewrites it. */
   isStoredForm(value: Uint8Array): boolean {
-    return startsWith(value, this.storedHead);
+    if (startsWith(value, this.storedHead)) return true;
+    return isProtobuf(value) && parseStored(value).apiVersion === this.form.storedApiVersion;
   }
 
   /** How long its served bytes will be, as far as is known: work on an object is work on these. */
@@ -89,7 +98,7 @@ export class Codec {
 
   /** Stored bytes -> served object, with its resourceVersion. `instead`: of copies of large defaults. */
   decode(value: Uint8Array, revision: number, instead?: InsteadOfCopies): KubeObject {
-    const stored = parseStored(value);
+    const stored = this.upgraded(parseStored(value));
     const object = this.isSameForm ? stored : this.fromStored(stored, instead);
     this.form.repair?.(object, instead);
     object.metadata.resourceVersion = String(revision);
@@ -123,7 +132,10 @@ export class Codec {
   /** The same of what this server has just written, which needs no repair. */
   finishWritten(value: Uint8Array, revision: number): Uint8Array {
     const head = this.servedHead;
-    if (!this.isSameForm || !startsWith(value, head) || value[head.length] === closingBrace) {
+    // kube-apiserver ends its JSON with a newline, which must not get into a watch event.
+    const isCompact =
+      value[head.length] !== closingBrace && value[value.length - 1] === closingBrace;
+    if (!this.isSameForm || !isCompact || !startsWith(value, head)) {
       const gaps = new JsonGaps();
       return this.print(this.decode(value, revision, gaps), revision, gaps);
     }
@@ -177,6 +189,12 @@ export class Codec {
     };
   }
 
+  private upgraded(stored: KubeObject): KubeObject {
+    const { upgrade, storedApiVersion: apiVersion } = this.form;
+    if (upgrade === undefined || stored.apiVersion === apiVersion) return stored;
+    return { ...upgrade(stored), apiVersion };
+  }
+
   private fromStored(stored: KubeObject, instead?: InsteadOfCopies): KubeObject {
     const object = this.form.fromStored?.(stored, instead) ?? stored;
     object.kind = this.form.kind;
@@ -188,7 +206,12 @@ export class Codec {
 function parseStored(stored: Uint8Array): KubeObject {
   const value = asReadNow(stored);
   try {
-    return parseOwnJson(decoder.decode(value)) as KubeObject; // as: only objects are ever encoded
+    const object = isProtobuf(value)
+      ? decodeStoredProtobuf(value)
+      : parseOwnJson(decoder.decode(value));
+    if (!isJsonObject(object) || !isJsonObject(object['metadata']))
+      throw new Error('the value is not a Kubernetes object');
+    return object as KubeObject; // Safe because it has metadata.
   } catch (error) {
     throw unreadable(value, error);
   }

@@ -20,7 +20,7 @@ import type { WrittenStore } from './followed-store.js';
 import { largeBytes, laterTurn, shareTurn } from './later-turn.js';
 import { guarded, toApiError } from './store-failure.js';
 import { encodeKey } from './store-keys.js';
-import { isDated } from './value-notes.js';
+import { isDated, namingKey } from './value-notes.js';
 import { Turn, WriteQueues } from './write-queues.js';
 import {
   withoutWriting,
@@ -350,12 +350,17 @@ async function largeStored(place: ObjectPlace, kv: KeyValue): Promise<StoredObje
 }
 
 function toStored(
-  { codec, conversion }: ObjectPlace,
+  { codec, conversion, key }: ObjectPlace,
   kv: Pick<KeyValue, 'value' | 'modRevision'> | undefined,
 ): StoredObject | undefined | Promise<StoredObject> {
   if (kv === undefined) return undefined;
   const { value, modRevision: revision } = kv;
-  const read = (conversion?.codec ?? codec).decode(value, revision);
+  let read: KubeObject;
+  try {
+    read = (conversion?.codec ?? codec).decode(value, revision);
+  } catch (error) {
+    throw namingKey(error, key);
+  }
   const rest = { revision, value, sizeBytes: codec.servedBytes(value) };
   if (conversion === undefined) return { object: read, ...rest };
   // A webhook may make much of little.

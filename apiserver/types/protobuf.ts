@@ -31,6 +31,12 @@ const stepBytes = 32 * 1024;
 
 export class ProtobufDecoder {
   readonly #messages = new Map<string, Message>();
+  readonly #messageNameOf: typeof messageNameOf;
+
+  /** @param nameOf finds the message of an apiVersion and a kind */
+  constructor(nameOf = messageNameOf) {
+    this.#messageNameOf = nameOf;
+  }
 
   /** One object with apiVersion and kind. Throws 400. */
   decode(body: Uint8Array): JsonObject {
@@ -59,7 +65,7 @@ export class ProtobufDecoder {
   /** runtime.Unknown: which type, and its bytes. */
   *#decodeUnknown(body: Uint8Array): Steps<JsonObject> {
     const { apiVersion, kind, raw } = readEnvelope(body);
-    const name = messageNameOf(apiVersion, kind);
+    const name = this.#messageNameOf(apiVersion, kind);
     const message = name === undefined ? undefined : this.#find(name);
     if (message === undefined) {
       throw badRequest(

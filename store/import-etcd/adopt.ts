@@ -61,7 +61,7 @@ const magicOffset = 16;
 const magic = 0xed0cdaed;
 
 /** LMDB, which Frontdesk's own tables are in, begins otherwise. */
-function isBbolt(path: string): boolean {
+export function isBbolt(path: string): boolean {
   if (!fs.existsSync(path)) return false;
   const source = openFile(path);
   try {
@@ -74,7 +74,7 @@ function isBbolt(path: string): boolean {
 }
 
 /** bbolt locks its file with flock, which Node cannot ask for; Linux lists who holds one. */
-function requireUnused(path: string): void {
+export function requireUnused(path: string): void {
   const locks = '/proc/locks';
   if (!fs.existsSync(locks)) return;
   const inode = String(fs.statSync(path).ino);

@@ -45,6 +45,13 @@ export function membersOfEtcd(folder: string, database: ByteSource): EtcdMember 
   };
 }
 
+/** Counts the WAL entries that change data and are not in the database. Throws BackupDamaged. */
+export function countUnappliedWrites(folder: string, database: ByteSource): number {
+  const { applied } = readDatabase(database);
+  const isUnapplied = (entry: EtcdEntry): boolean => entry.index > applied && changesData(entry);
+  return readEtcdLog(join(folder, 'wal'), isUnapplied).entries.length;
+}
+
 function readDatabase(source: ByteSource): { applied: number; rows: readonly MemberInfo[] } {
   const file = openBbolt(source);
   let applied = 0;

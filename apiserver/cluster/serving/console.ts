@@ -28,7 +28,7 @@ export const recordedOf = (
 interface ConsoleParts extends ConsoleChoice {
   readonly ground: Ground;
   readonly access: Access;
-  readonly deps: Pick<RestDeps, 'catalog' | 'layout'>;
+  readonly deps: Pick<RestDeps, 'catalog' | 'layout' | 'store'>;
   readonly link: MemberLink;
   readonly keyRoot: string;
   readonly kubeconfigPath: string | undefined;
@@ -45,6 +45,7 @@ export async function openConsole({
   const opened = await ConsoleServer.listen({
     ...choice,
     ...ground,
+    store: deps.store,
     links: [link],
     users: {
       authorizer: access.authorizer,

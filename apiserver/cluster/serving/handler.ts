@@ -14,6 +14,7 @@ import { OpenApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../http/openid.js';
 import { PathRoutes } from '../../http/path-routes.js';
 import { createPipeline } from '../../http/pipeline.js';
+import { rejectWriteToBackup } from '../../http/stages/moment.js';
 import type { FailureLog } from '../../http/stages/report-failure.js';
 import type { RequestMetrics } from '../../http/stages/request-metrics.js';
 import type { RequestInfo } from '../../http/stages/request-info.js';
@@ -35,6 +36,7 @@ import {
 
 export interface HandlerParts {
   readonly config: Config;
+  readonly isBackup?: true;
   readonly deps: RestDeps;
   readonly rest: Rest;
   readonly authenticator: Authenticator;
@@ -77,10 +79,12 @@ export function createHandler(parts: HandlerParts, past: Past): Handler {
       trace: parts.trace,
       obstacles: parts.obstacles,
     },
-    (call) =>
-      call.revision === undefined || isTimeless(call.info)
+    (call) => {
+      if (parts.isBackup) rejectWriteToBackup(call.info);
+      return call.revision === undefined || isTimeless(call.info)
         ? routes(call)
-        : past.handle(call, call.revision),
+        : past.handle(call, call.revision);
+    },
   );
 }
 

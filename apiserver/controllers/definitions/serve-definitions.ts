@@ -4,7 +4,7 @@
 import { stringifyJson } from '../../object/json.js';
 import type { KubeObject } from '../../object/kube-object.js';
 import { readDefinition, type CustomDefinition } from '../../custom/definition.js';
-import { customResources, type CustomRows } from '../../custom/rows.js';
+import { customResources, storedResources, type CustomRows } from '../../custom/rows.js';
 import type { DefinitionState, Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
@@ -91,7 +91,8 @@ class CustomResources {
     this.#withdraw(name);
     const { catalog, types, caches, convertByWebhook } = this.#rest;
     const served = { ...definition, typeKind: this.#typeKindOf(definition) };
-    const made = customResources(served, {
+    const create = this.#rest.skipsConversionWebhooks === true ? storedResources : customResources;
+    const made = create(served, {
       types,
       convertByWebhook,
       definition: () => this.#states.get(name),

@@ -2,7 +2,7 @@
 // it before everything it asks for. Who may read now may read then; nobody changes the past.
 import { ApiError, badRequest } from '../../object/api-error.js';
 import type { Stage } from '../call.js';
-import { isReading } from './request-info.js';
+import { isReading, type RequestInfo } from './request-info.js';
 
 const prefix = '/at/';
 
@@ -30,9 +30,18 @@ const reviewGroups: ReadonlySet<string> = new Set([
   'authorization.k8s.io',
 ]);
 
+const isWrite = (info: RequestInfo): boolean =>
+  info.type !== 'path' && !isReading(info) && !reviewGroups.has(info.group);
+
+export function rejectWriteToBackup(info: RequestInfo): void {
+  if (!isWrite(info)) return;
+  const message =
+    'this server is read-only: it shows a backup (to change objects, restore it with "frontdesk snapshot restore")';
+  throw new ApiError(405, 'MethodNotAllowed', message, { details: {} });
+}
+
 export const keepPast: Stage = ({ revision, info }) => {
-  if (revision === undefined || info.type === 'path' || isReading(info)) return;
-  if (reviewGroups.has(info.group)) return;
+  if (revision === undefined || !isWrite(info)) return;
   throw new ApiError(
     405,
     'MethodNotAllowed',

@@ -185,6 +185,7 @@ export const horizontalPodAutoscaler: Kind = {
   categories: ['all'],
   columns: scalerColumns,
   storedVersion: 'autoscaling/v2',
+  upgrade: (hpa) => (hpa.apiVersion === 'autoscaling/v1' ? scalerToStored(hpa) : hpa),
   versions: {
     v1: {
       columns: scalerV1Columns,

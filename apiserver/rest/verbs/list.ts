@@ -24,6 +24,9 @@ export async function list(rest: RestDeps, call: RestCall): Promise<RestReply> {
     version,
     limit: Math.max(limit, 0),
     continueToken,
+    onUnreadable: ({ message }) => {
+      call.warn(`the list is incomplete: ${message}`);
+    },
   });
   return { type: 'list', page };
 }

@@ -7,7 +7,7 @@ import { metadataText, textWithoutManagedFields } from '../../object/metadata-sp
 import type { Codec } from '../codec.js';
 import { isGrown, keepingRoom, type KeptBytes } from '../kept-bytes.js';
 import { largeBytes } from '../later-turn.js';
-import { isEncrypted } from '../value-notes.js';
+import { namingKey } from '../value-notes.js';
 import { scanLabels } from './label-scan.js';
 import type { CacheEntry } from './watch-cache-types.js';
 
@@ -63,7 +63,7 @@ export class StoredEntry implements CacheEntry {
   /** Finished or not: whoever only looks for a word in a large object need not have it finished. */
   get text(): Uint8Array {
     const bytes = this.finished ?? this.value;
-    const isReady = bytes !== undefined && this.sizeBytes > largeBytes && !isEncrypted(bytes);
+    const isReady = bytes !== undefined && this.sizeBytes > largeBytes && bytes[0] === openingBrace;
     return isReady ? bytes : this.bytes;
   }
 
@@ -113,14 +113,23 @@ export class StoredEntry implements CacheEntry {
 
   /** A fresh copy each time: the caller may change it, unless large defaults are to be `shared`. */
   parse(instead?: 'shared'): KubeObject {
-    return this.value === undefined
-      ? (parseOwnJson(decoder.decode(this.bytes)) as KubeObject) // as: finished bytes are an object's
-      : this.reader.codec.decode(this.value, this.revision, instead);
+    // Safe because finished bytes are those of an object.
+    if (this.value === undefined) return parseOwnJson(decoder.decode(this.bytes)) as KubeObject;
+    try {
+      return this.reader.codec.decode(this.value, this.revision, instead);
+    } catch (error) {
+      throw namingKey(error, this.key);
+    }
   }
 
   private finish(): Uint8Array {
     const value = this.value ?? new Uint8Array();
-    const bytes = this.reader.codec.finish(value, this.revision);
+    let bytes: Uint8Array;
+    try {
+      bytes = this.reader.codec.finish(value, this.revision);
+    } catch (error) {
+      throw namingKey(error, this.key);
+    }
     if (isGrown(bytes.length, value.length)) this.grown = keepingRoom.keep(bytes);
     else {
       this.finished = bytes;
@@ -146,6 +155,7 @@ export class StoredEntry implements CacheEntry {
 }
 
 const decoder = new TextDecoder();
+const openingBrace = 0x7b;
 
 export function namespaceOf(path: string): string {
   const slash = path.indexOf('/');

@@ -9,6 +9,7 @@ import type { ReadVersion } from './read-version.js';
 import type { Slices } from '../slices.js';
 import { toApiError } from '../store-failure.js';
 import { decodeKey, encodeKey } from '../store-keys.js';
+import { UnreadableValue } from '../value-notes.js';
 import type { ListPage } from './watch-cache-types.js';
 import type { WatchFilter } from './watcher.js';
 
@@ -20,6 +21,8 @@ export interface ListQuery extends WatchFilter {
   readonly limit: number;
   /** '' when there is none. */
   readonly continueToken: string;
+  /** If set, a list of a backup or a past revision reports and omits objects it cannot decode. */
+  readonly onUnreadable?: (error: UnreadableValue) => void;
 }
 
 const inconsistentContinue =
@@ -29,6 +32,8 @@ const inconsistentContinue =
   'modified, or deleted between the time the first chunk was returned and now may show up in the list.';
 const listExpired = 'The resourceVersion for the provided list is too old.';
 
+/** Each unreadable object is reported in a Warning header, and clients limit header size. */
+const maxReported = 10;
 const storePageMin = 500;
 const storePageMax = 10_000;
 
@@ -138,6 +143,14 @@ async function fromStore(
 ): Promise<StoredPage> {
   const page: StoredEntry[] = [];
   const { name, selects: matches } = query;
+  const onUnreadable = cache.store.standsStill && query.onUnreadable;
+  const unreadable: UnreadableValue[] = [];
+  const reportUnreadable = (): void => {
+    const [first] = unreadable;
+    // An empty list would suggest that there are no such objects.
+    if (first !== undefined && page.length === 0 && !isContinued) throw first;
+    for (const error of unreadable) onUnreadable?.(error);
+  };
   // Who asks for one name may know of no other: there is nothing behind its key, not even a number of them.
   const only = name === undefined ? undefined : prefix + name;
   const end = only === undefined ? prefixEnd(encodeKey(prefix)) : encodeKey(`${only}\0`);
@@ -157,15 +170,26 @@ async function fromStore(
       lastKey = decodeKey(kv.key);
       taken += 1;
       const entry = cache.entry(lastKey, kv.modRevision, kv.value);
-      while (matches !== undefined && !cache.slices.take(entry.sizeBytes))
+      while ((matches ?? onUnreadable) !== undefined && !cache.slices.take(entry.sizeBytes))
         await cache.slices.next();
-      if (matches === undefined || matches(entry)) page.push(entry);
+      try {
+        if (matches !== undefined && !matches(entry)) continue;
+        // Reading the bytes decodes the value.
+        if (onUnreadable === undefined || entry.bytes.length > 0) page.push(entry);
+      } catch (error) {
+        if (onUnreadable === undefined || !(error instanceof UnreadableValue)) throw error;
+        if (unreadable.length < maxReported) unreadable.push(error);
+      }
     }
     const remaining = result.count - taken;
     if (page.length >= wanted && remaining > 0) {
+      reportUnreadable();
       return cutPage(query, { prefix, revision: at, page, lastKey, remaining });
     }
-    if (!result.more && remaining <= 0) return { revision: at, entries: page };
+    if (!result.more && remaining <= 0) {
+      reportUnreadable();
+      return { revision: at, entries: page };
+    }
     from = encodeKey(`${lastKey}\0`);
     size = Math.min(size * 2, storePageMax);
   }

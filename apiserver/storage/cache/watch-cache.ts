@@ -35,6 +35,7 @@ export interface CachedResource extends KeyedResource {
       readonly fromStored: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
       readonly toStored: (object: KubeObject) => KubeObject;
     };
+    readonly upgrade?: (object: KubeObject) => KubeObject;
     readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
     readonly trim?: (object: KubeObject) => void;
     readonly keepsVersion?: boolean;
@@ -266,6 +267,7 @@ export function codecFor(resource: CachedResource): Codec {
     storedKind: storage.kind,
     storedApiVersion: storage.apiVersion,
     ...storage.conversion,
+    ...(storage.upgrade === undefined ? {} : { upgrade: storage.upgrade }),
     ...(storage.repair === undefined ? {} : { repair: storage.repair }),
     ...(storage.trim === undefined ? {} : { trim: storage.trim }),
     ...(storage.keepsVersion === undefined ? {} : { keepsVersion: storage.keepsVersion }),

@@ -1,0 +1,46 @@
+// kube-apiserver stores built-in kinds as `k8s\0` followed by protobuf. frontdesk reads such values
+// and writes JSON, which kube-apiserver also reads.
+import { stringifyJson } from '../object/json.js';
+import type { JsonObject } from '../object/kube-object.js';
+import { ProtobufDecoder } from '../types/protobuf.js';
+import { messageNameOf, protobufMagic } from '../types/protobuf-table.js';
+
+/**
+ * Beta versions whose messages have the field numbers of the stable version, with the kinds for
+ * which that holds. A release stores a kind in its beta version for one more release after it
+ * becomes stable, and an object keeps that version until it is written again.
+ */
+const compatibleVersions: readonly (readonly [stored: RegExp, stable: string])[] = [
+  [/^admissionregistration\.k8s\.io\/v1beta1 \w+AdmissionPolicy(?:Binding)?$/, 'v1'],
+  [/^autoscaling\/v2beta2 /, 'v2'],
+  [/^(?:batch|policy)\/v1beta1 /, 'v1'],
+  [/^(?:coordination|discovery|node|scheduling|storage)\.k8s\.io\/v1beta1 /, 'v1'],
+  [/^flowcontrol\.apiserver\.k8s\.io\/v1beta[123] /, 'v1'],
+  [/^networking\.k8s\.io\/v1beta1 (?:IPAddress|IngressClass|ServiceCIDR)$/, 'v1'],
+  [/^resource\.k8s\.io\/v1beta2 /, 'v1'],
+];
+
+function storedMessageName(apiVersion: string, kind: string): string | undefined {
+  const exact = messageNameOf(apiVersion, kind);
+  if (exact !== undefined) return exact;
+  const [, stable] = compatibleVersions.find(([it]) => it.test(`${apiVersion} ${kind}`)) ?? [];
+  return stable && messageNameOf(apiVersion.replace(/[^/]+$/, stable), kind);
+}
+
+const decoder = new ProtobufDecoder(storedMessageName);
+
+export const isProtobuf = (value: Uint8Array): boolean =>
+  protobufMagic.every((byte, index) => value[index] === byte);
+
+/** Returns the object in the version in which it was stored. Throws if it cannot be decoded. */
+export const decodeStoredProtobuf = (value: Uint8Array): JsonObject => decoder.decode(value);
+
+/** Converts a protobuf value to JSON for display. Any other value is returned unchanged. */
+export function protobufToJson(value: Uint8Array): Uint8Array {
+  if (!isProtobuf(value)) return value;
+  try {
+    return Buffer.from(stringifyJson(decodeStoredProtobuf(value)));
+  } catch {
+    return value;
+  }
+}

@@ -1,0 +1,111 @@
+// Tables whose `key` rows are read from a bbolt file on demand. Memory holds only their positions.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import type { ByteSource } from '../backup/byte-source.js';
+import { BackupRefused } from '../backup/damage.js';
+import {
+  memoryTables,
+  type TableName,
+  type TableRow,
+  type Tables,
+  type TablesView,
+  type TableWrite,
+} from '../state/tables/tables.js';
+
+const offsetBytes = 6;
+const lengthBytes = 4;
+
+export class FileTables implements Tables {
+  readonly volatile = true;
+  /** The rows given to `addKeyRow` must be read through this source, which notes their positions. */
+  readonly source: ByteSource;
+  readonly #file: ByteSource;
+  readonly #opened: fs.Stats;
+  readonly #rows = memoryTables();
+  /** The file offset of each buffer that `source` returned. `openFile` never shares a buffer. */
+  readonly #offsets = new WeakMap<ArrayBufferLike, number>();
+  #isChecked = false;
+
+  constructor(file: ByteSource) {
+    this.#file = file;
+    this.#opened = fs.statSync(file.path);
+    this.source = {
+      ...file,
+      read: (offset, length) => {
+        const bytes = file.read(offset, length);
+        this.#offsets.set(bytes.buffer, offset);
+        return bytes;
+      },
+    };
+  }
+
+  addKeyRow({ key, value }: TableRow): void {
+    const start = this.#offsets.get(value.buffer);
+    assert(start !== undefined, 'the row was read from another source');
+    const position = Buffer.allocUnsafe(offsetBytes + lengthBytes);
+    position.writeUIntLE(start + value.byteOffset, 0, offsetBytes);
+    position.writeUInt32LE(value.length, offsetBytes);
+    // Tables in memory commit synchronously.
+    void this.#rows.commit([{ table: 'key', key, value: position }]);
+  }
+
+  get(table: TableName, key: Uint8Array): Uint8Array | undefined {
+    const value = this.#rows.get(table, key);
+    return value && this.#resolve(table, value);
+  }
+
+  *scan(table: TableName, start?: Uint8Array): Iterable<TableRow> {
+    for (const { key, value } of this.#rows.scan(table, start))
+      yield { key, value: this.#resolve(table, value) };
+  }
+
+  commit(writes: readonly TableWrite[]): Promise<void> {
+    assert(!writes.some(({ table }) => table === 'key'), 'the keys of a backup are read-only');
+    return this.#rows.commit(writes);
+  }
+
+  /** The keys never change, so the tables are their own view. */
+  view(): TablesView {
+    return { get: this.get.bind(this), scan: this.scan.bind(this), close: () => undefined };
+  }
+
+  fileBytes(): number {
+    return this.#file.sizeBytes;
+  }
+
+  bytesInUse(): number {
+    return this.#file.sizeBytes;
+  }
+
+  defragment(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  close(): Promise<void> {
+    this.#file.close();
+    return Promise.resolve();
+  }
+
+  #resolve(table: TableName, value: Uint8Array): Uint8Array {
+    if (table !== 'key') return value;
+    this.#requireUnchanged();
+    const position = Buffer.from(value.buffer, value.byteOffset, value.length);
+    return this.#file.read(position.readUIntLE(0, offsetBytes), position.readUInt32LE(offsetBytes));
+  }
+
+  /**
+   * The positions are wrong once an etcd has started on the file. A file that was deleted or
+   * replaced stays readable through its descriptor. One check covers a synchronous run of reads.
+   */
+  #requireUnchanged(): void {
+    if (this.#isChecked) return;
+    const { path } = this.#file;
+    const now = fs.statSync(path, { throwIfNoEntry: false });
+    if (now?.ino === this.#opened.ino && now.mtimeMs !== this.#opened.mtimeMs)
+      throw new BackupRefused(`${path} has changed since it was opened; open it again`);
+    this.#isChecked = true;
+    queueMicrotask(() => {
+      this.#isChecked = false;
+    });
+  }
+}

@@ -1,0 +1,135 @@
+// Opens an etcd snapshot or the data directory of a stopped etcd as a store. The source is only
+// read. Values stay in the file, so memory use depends on the number of keys and not on their size.
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { openBbolt, type BboltFile } from '../backup/bbolt-reader.js';
+import { openFile, type ByteSource } from '../backup/byte-source.js';
+import { checkRow } from '../backup/check-row.js';
+import { BackupDamaged, BackupRefused } from '../backup/damage.js';
+import { bodyOf, checkDigest, hasDigest } from '../backup/digest.js';
+import { metaKey, revisionOf } from '../backup/meta-rows.js';
+import { systemClock } from '../clock.js';
+import type { KeyValueStore } from '../kv.js';
+import { LocalStore } from '../state/local-store.js';
+import { rowKey } from '../state/revision.js';
+import { StateMachine } from '../state/state-machine.js';
+import { isBbolt, requireUnused } from './adopt.js';
+import { countUnappliedWrites } from './etcd-member.js';
+import { FileTables } from './file-tables.js';
+
+export interface OpenBackupOptions {
+  /** A snapshot, a data directory, its `member` directory, or its `db` file. */
+  readonly path: string;
+  /** Accepts a snapshot whose SHA-256 does not match. */
+  readonly skipHashCheck: boolean;
+  /** Receives the fraction of the work that is done, from 0 to 1. */
+  readonly onProgress: (fraction: number) => void;
+  readonly onWarning: (message: string) => void;
+}
+
+/** @throws BackupRefused for a file of another kind or a running etcd, and BackupDamaged. */
+export async function openBackup(options: OpenBackupOptions): Promise<KeyValueStore> {
+  const { path, member } = findDatabase(options.path);
+  requireBbolt(path);
+  requireUnused(path);
+  const source = openFile(path);
+  try {
+    if (source.sizeBytes % 512 !== 0 && !hasDigest(source) && !options.skipHashCheck)
+      throw new BackupDamaged(
+        path,
+        `it is truncated: ${source.sizeBytes} bytes are no whole pages`,
+      );
+    const checksDigest = hasDigest(source) && !options.skipHashCheck;
+    // The file is read once for the rows, once for the key index and once for the digest.
+    const totalBytes = source.sizeBytes * (checksDigest ? 3 : 2);
+    const counted = withProgress(source, totalBytes, options.onProgress);
+    if (checksDigest) await checkDigest(counted);
+    const tables = new FileTables(counted);
+    await loadRows(tables, openBbolt(bodyOf(tables.source)), path);
+    if (member !== undefined) checkLog(member, source, options.onWarning);
+    const machine = await StateMachine.load(tables, { clock: systemClock, quotaBytes: Infinity });
+    return new LocalStore(machine, systemClock);
+  } catch (error) {
+    source.close();
+    throw error;
+  }
+}
+
+function findDatabase(path: string): { readonly path: string; readonly member?: string } {
+  if (!fs.statSync(path).isDirectory()) return { path };
+  const member = [join(path, 'member'), path].find((it) => fs.existsSync(join(it, 'snap', 'db')));
+  if (member === undefined)
+    throw new BackupRefused(`${path} is not an etcd data directory: it has no member/snap/db`);
+  return { path: join(member, 'snap', 'db'), member };
+}
+
+/** Files that are mistaken for a snapshot, by the offset and the hexadecimal value of a marker. */
+const otherFormats: readonly (readonly [offset: number, magic: string, advice: string])[] = [
+  [0, '1f8b', 'it is compressed with gzip; decompress it first'],
+  [0, '504b0304', 'it is a zip archive; extract it first'],
+  [257, '7573746172', 'it is a tar archive; extract it first'],
+  [0, '53514c697465', 'it is an SQLite database'],
+  [
+    24,
+    'dec0efbe',
+    'it belongs to a frontdesk data directory; use "frontdesk serve --data-dir", or open the output of "frontdesk snapshot save"',
+  ],
+];
+
+function requireBbolt(path: string): void {
+  if (isBbolt(path)) return;
+  const source = openFile(path);
+  const head = source.read(0, Math.min(source.sizeBytes, 512));
+  source.close();
+  const [, , advice = head.length === 0 ? 'it is empty' : 'it has no bbolt header'] =
+    otherFormats.find(([at, magic]) => head.toString('hex', at, at + magic.length / 2) === magic) ??
+    [];
+  throw new BackupRefused(`${path} is not an etcd snapshot: ${advice}`);
+}
+
+function withProgress(
+  source: ByteSource,
+  totalBytes: number,
+  onProgress: OpenBackupOptions['onProgress'],
+): ByteSource {
+  let readBytes = 0;
+  return {
+    ...source,
+    read(offset, length) {
+      if (readBytes < totalBytes) onProgress(readBytes / totalBytes);
+      readBytes += length;
+      return source.read(offset, length);
+    },
+  };
+}
+
+/** Leases are left out so that no key expires, and so are etcd's users and members. */
+async function loadRows(tables: FileTables, file: BboltFile, path: string): Promise<void> {
+  const rows = file.rows('key');
+  if (rows === undefined)
+    throw new BackupRefused(`${path} is a bbolt database, but not etcd's: it has no bucket "key"`);
+  for (const row of rows) {
+    checkRow(path, 'key', row);
+    tables.addKeyRow(row);
+  }
+  let compacted = 0;
+  for (const row of file.rows('meta') ?? []) {
+    checkRow(path, 'meta', row);
+    compacted = Math.max(compacted, revisionOf('meta', row));
+  }
+  // An interrupted compaction is marked as finished, so that the store does not resume it.
+  if (compacted > 0)
+    await tables.commit([{ table: 'meta', key: metaKey.finished, value: rowKey(compacted, 0) }]);
+}
+
+/** The database is consistent without the WAL, so a problem with the WAL is only a warning. */
+function checkLog(member: string, database: ByteSource, warn: (message: string) => void): void {
+  try {
+    const count = countUnappliedWrites(member, database);
+    if (count > 0)
+      warn(`etcd did not stop cleanly: the last ${count} entries of its WAL are not shown`);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    warn(`the WAL cannot be read, so the newest writes may be missing: ${reason}`);
+  }
+}
