@@ -45,7 +45,7 @@ export const unknownCommand = (name: string): string =>
 function overview(): string {
   const names = Object.entries(commands).map(([name, { does }]) => [name, does] as const);
   return [
-    'frontdesk: a Kubernetes API server with its store built in\n',
+    'frontdesk: a Kubernetes API server with its store built in',
     columns(deeds),
     '\nCommands:',
     columns(names),

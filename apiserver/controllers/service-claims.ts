@@ -11,10 +11,11 @@ import { cacheOf, claimedBelow, placeOf, type RestDeps } from '../rest/rest-deps
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { HeldClaim } from '../storage/guarded-write.js';
 import { inform } from '../storage/informer.js';
+import { portsInBitmap } from '../storage/node-port-bitmap.js';
 import { inParallel, Slices } from '../storage/slices.js';
 import { guarded } from '../storage/store-failure.js';
-import { encodeKey } from '../storage/store-keys.js';
-import type { Op } from '../../store/index.js';
+import { decodeKey, encodeKey } from '../storage/store-keys.js';
+import { prefixEnd, type Op } from '../../store/index.js';
 import type { ControllerContext } from './controller.js';
 import { WorkQueue } from './work-queue.js';
 
@@ -38,6 +39,30 @@ export async function startServiceClaims(context: ControllerContext): Promise<vo
     },
   }).synced;
   await inParallel(lackingClaims(rest, services), restore);
+  if (rest.layout.layout === 'kubernetes') await releaseStalePorts(rest, services);
+}
+
+/** A kube-apiserver on the same store deletes Services without deleting their node port claims. */
+async function releaseStalePorts(rest: RestDeps, services: Resource): Promise<void> {
+  const prefix = encodeKey(rest.layout.root + portPrefix);
+  const { kvs } = await guarded(rest.store.range({ key: prefix, end: prefixEnd(prefix) }));
+  const ports = await portsInBitmap(rest.store, rest.layout.root);
+  if (ports === undefined) return;
+  // The Services are read after the claims, so every claim that is in use has its Service here.
+  const cache = cacheOf(rest, services);
+  await cache.ready({ type: 'fresh' });
+  const used = new Set(ports.map((port) => `${rest.layout.root}${portPrefix}${port}`));
+  const slices = new Slices();
+  for (const entry of cache.all()) {
+    await slices.step(entry.sizeBytes);
+    for (const { key } of claimsOf(rest, services, entry)) used.add(key);
+  }
+  for (const { key, modRevision } of kvs.filter((kv) => !used.has(decodeKey(kv.key)))) {
+    const isUnchanged = { key, target: 'mod', result: 'equal', number: modRevision } as const;
+    await guarded(
+      rest.store.txn({ compare: [isUnchanged], success: [{ type: 'delete', key }], failure: [] }),
+    );
+  }
 }
 
 /** Paths of the Services that lack something. */

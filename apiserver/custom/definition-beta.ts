@@ -1,49 +1,50 @@
-// CustomResourceDefinition v1beta1, as clusters from before Kubernetes 1.22 may have it in their store, to v1: what was
-// said once for all versions is said by each, and wherever it was not said, unknown fields are kept.
+// kube-apiserver stores CRDs as apiextensions.k8s.io/v1beta1, although it serves only v1. That
+// version keeps a setting at the top of the spec when all versions of the CRD share it.
+import { cloneJson } from '../object/json.js';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
 import { child, children, ensure, text, texts } from '../kinds/rules/fields.js';
 
-const beta = 'apiextensions.k8s.io/v1beta1';
-
-/** In place; false: it is of v1 already. */
-export function definitionFromBeta(object: KubeObject): boolean {
-  if (object.apiVersion !== beta) return false;
-  object.apiVersion = 'apiextensions.k8s.io/v1';
-  const spec = ensure(object, 'spec');
-  const { version = null } = spec;
-  const given = children(spec, 'versions');
-  const versions = given.length > 0 ? given : [{ name: version, served: true, storage: true }];
-  spec['versions'] = versions.map((it) => versionOf(it, spec));
-  for (const member of ['version', ...Object.keys(shared)]) Reflect.deleteProperty(spec, member);
-  spec['preserveUnknownFields'] ??= true;
-  const conversion = child(spec, 'conversion');
-  if (conversion !== undefined) spec['conversion'] = conversionOf(conversion);
-  return true;
-}
-
-/** What stands beside the versions, and its name in each of them. */
-const shared: Readonly<Record<string, string>> = {
+/** Maps each shared field of a v1beta1 spec to its name within a version. */
+const sharedFields: Readonly<Record<string, string>> = {
   validation: 'schema',
   subresources: 'subresources',
   additionalPrinterColumns: 'additionalPrinterColumns',
+  selectableFields: 'selectableFields',
 };
 
-function versionOf(version: JsonObject, spec: JsonObject): JsonObject {
-  const made = { ...version };
-  for (const [member, name] of Object.entries(shared)) {
-    const value = spec[member] ?? null;
-    if (value !== null) made[name] = value;
+/** Converts the spec to v1 in place. A CRD of any other version is returned unchanged. */
+export function crdFromV1beta1(crd: KubeObject): KubeObject {
+  if (crd.apiVersion !== 'apiextensions.k8s.io/v1beta1') return crd;
+  const spec = ensure(crd, 'spec');
+  const { version = null } = spec;
+  const listed = children(spec, 'versions');
+  const versions = listed.length > 0 ? listed : [{ name: version, served: true, storage: true }];
+  spec['versions'] = versions.map((it) => convertVersion(it, spec));
+  for (const name of ['version', ...Object.keys(sharedFields)]) Reflect.deleteProperty(spec, name);
+  // The default is true in v1beta1 and false in v1, where false is omitted.
+  if (spec['preserveUnknownFields'] === false) delete spec['preserveUnknownFields'];
+  else spec['preserveUnknownFields'] = true;
+  const conversion = child(spec, 'conversion');
+  if (conversion !== undefined) spec['conversion'] = convertConversion(conversion);
+  return crd;
+}
+
+function convertVersion(version: JsonObject, spec: JsonObject): JsonObject {
+  const result = { ...version };
+  for (const [field, name] of Object.entries(sharedFields)) {
+    const value = spec[field] ?? null;
+    if (value !== null) result[name] = cloneJson(value);
   }
-  const columns = children(made, 'additionalPrinterColumns');
+  const columns = children(result, 'additionalPrinterColumns');
   if (columns.length > 0)
-    made['additionalPrinterColumns'] = columns.map(({ JSONPath: jsonPath = '', ...column }) => ({
+    result['additionalPrinterColumns'] = columns.map(({ JSONPath: jsonPath = '', ...column }) => ({
       ...column,
       jsonPath,
     }));
-  return made;
+  return result;
 }
 
-function conversionOf(conversion: JsonObject): JsonObject {
+function convertConversion(conversion: JsonObject): JsonObject {
   const strategy = text(conversion, 'strategy');
   if (strategy !== 'Webhook') return { strategy };
   const clientConfig = child(conversion, 'webhookClientConfig');

@@ -1,6 +1,5 @@
 // What data cannot say about CustomResourceDefinitions: names the server completes, what each update keeps, the
 // finalizer that holds a definition until its instances are gone. Checks are in definition-checks.ts.
-import { crdFromV1beta1 } from './crd-v1beta1.js';
 import { invalid, required, type FieldError } from '../object/field-error.js';
 import { cloneJson } from '../object/json.js';
 import type { KubeObject } from '../object/kube-object.js';
@@ -13,7 +12,7 @@ import { setCondition } from './conditions.js';
 import { checkNames, checkSize, checkSpec, schemaWarnings } from './definition-checks.js';
 import { conversionBundle } from './definition-conditions.js';
 import { schemaRuleErrors } from './definition-schema.js';
-import { definitionFromBeta } from './definition-beta.js';
+import { crdFromV1beta1 } from './definition-beta.js';
 import { isConditionTrue } from './definition.js';
 
 export const cleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io';
@@ -23,8 +22,7 @@ export const customResourceDefinition: Kind = {
   categories: ['api-extensions'],
   hasGeneration: true,
   kubernetesPath: 'apiextensions.k8s.io/customresourcedefinitions',
-  upgrade: (crd) => (crd.apiVersion === 'apiextensions.k8s.io/v1beta1' ? crdFromV1beta1(crd) : crd),
-  repair: definitionFromBeta,
+  upgrade: crdFromV1beta1,
   applyDefaults,
   prepareForCreate: (object) => {
     const acceptedNames = { kind: '', plural: '' };

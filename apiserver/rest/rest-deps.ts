@@ -10,6 +10,8 @@ import { askerOf, type UserInfo } from '../object/user-info.js';
 import type { Catalog } from '../kinds/catalog.js';
 import { apiVersionOf, type KubeObject } from '../object/kube-object.js';
 import type { AllocationContext, Converter, Resource, StrategyContext } from '../kinds/resource.js';
+import { portPrefix } from '../kinds/service/allocation.js';
+import { portsInBitmap, updateBitmap } from '../storage/node-port-bitmap.js';
 import type { TypeRegistry } from '../types/openapi.js';
 import { encodeObject } from '../types/protobuf-encode.js';
 import type { Validator } from '../types/validator.js';
@@ -96,7 +98,7 @@ export function writeCall(
     user: call.user.name,
     requester: call.user,
     warn: call.warn,
-    claimed: (keyPrefix) => claimedBelow(rest.store, rest.layout.root + keyPrefix),
+    claimed: (keyPrefix) => allocated(rest, keyPrefix),
   };
   const turns = new Turns(sizeOf(call), call);
   return { rest, call, resource, parameters, manager, now, context, turns };
@@ -147,6 +149,8 @@ export function placeOf(
     claims:
       claims && ((object) => claims(object).map((claim) => ({ ...claim, key: root + claim.key }))),
     protobufBytes: resource.isCustom === true ? undefined : protobufBytes,
+    ...(claims &&
+      rest.layout.layout === 'kubernetes' && { mirrorClaims: bitmapMirror(rest, claims) }),
     ledger: ledgerOf(rest, resource, namespace, key),
     line: quotaLine(rest, resource, namespace),
   };
@@ -154,6 +158,28 @@ export function placeOf(
 
 const protobufBytes = (object: KubeObject): number =>
   encodeObject(object)?.message.length ?? Infinity;
+
+/** Returns the claimed names below a prefix, and the node ports that kube-apiserver allocated. */
+async function allocated(
+  { store, layout }: RestDeps,
+  prefix: string,
+): Promise<ReadonlySet<string>> {
+  const claimed = await claimedBelow(store, layout.root + prefix);
+  if (prefix !== portPrefix || layout.layout !== 'kubernetes') return claimed;
+  const ports = (await portsInBitmap(store, layout.root)) ?? [];
+  return new Set([...claimed, ...ports.map(String)]);
+}
+
+function bitmapMirror(
+  { store, layout }: RestDeps,
+  claims: NonNullable<Resource['strategy']['claims']>,
+): NonNullable<ObjectPlace['mirrorClaims']> {
+  const portsOf = (object: KubeObject | undefined): number[] =>
+    (object === undefined ? [] : claims(object))
+      .filter(({ key }) => key.startsWith(portPrefix))
+      .map(({ key }) => Number(key.slice(portPrefix.length)));
+  return (before, after) => updateBitmap(store, layout.root, portsOf(before), portsOf(after));
+}
 
 function conversionOf(
   rest: RestDeps,

@@ -45,6 +45,11 @@ export interface ObjectPlace {
   readonly name: string;
   readonly claims?: ((object: KubeObject) => readonly HeldClaim[]) | undefined;
   readonly ledger?: Ledger | undefined;
+  /** Updates kube-apiserver's own record of the claims in the same transaction. */
+  readonly mirrorClaims?: (
+    before: KubeObject | undefined,
+    after: KubeObject | undefined,
+  ) => Promise<Guard | undefined>;
   /** The size of the object in a real cluster's etcd, for kinds that it stores as protobuf. */
   readonly protobufBytes?: ((object: KubeObject) => number) | undefined;
   /** Where its writers stand in line, if others write it beside their own objects. Default: its key. */
@@ -180,7 +185,8 @@ export class ObjectStore {
         current = now;
         continue;
       }
-      const write = planWrite(place, current, outcome, stored, also);
+      const mirrored = place.mirrorClaims && (await place.mirrorClaims(current?.object, after));
+      const write = planWrite(place, current, outcome, stored, [also, mirrored]);
       const result = await guarded(this.store.txn(toldBy(options.request, write.txn)));
       if (result.succeeded) {
         if (options.user !== undefined) this.timeline?.written(result.revision, options.user);
@@ -301,7 +307,7 @@ function planWrite(
   current: StoredObject | undefined,
   outcome: Write['outcome'],
   value: Uint8Array,
-  entered: Guard | undefined,
+  others: readonly (Guard | undefined)[],
 ): Write {
   const key = encodeKey(place.key);
   const isPut = outcome.type === 'put';
@@ -316,7 +322,7 @@ function planWrite(
   const guards = [
     ...(outcome.guards ?? []),
     ...(claims === undefined ? [] : [claiming(place, held, wanted)]),
-    ...(entered === undefined ? [] : [entered]),
+    ...others.filter((guard) => guard !== undefined),
   ];
   const txn = guardedTxn(write, current?.revision ?? 0, guards);
   return { outcome, value, guards, txn };

@@ -1,7 +1,7 @@
 // kube-apiserver stores built-in kinds as `k8s\0` followed by protobuf. frontdesk reads such values
 // and writes JSON, which kube-apiserver also reads.
 import { stringifyJson } from '../object/json.js';
-import type { JsonObject } from '../object/kube-object.js';
+import { isJsonObject, type JsonObject } from '../object/kube-object.js';
 import { ProtobufDecoder } from '../types/protobuf.js';
 import { messageNameOf, protobufMagic } from '../types/protobuf-table.js';
 
@@ -33,7 +33,16 @@ export const isProtobuf = (value: Uint8Array): boolean =>
   protobufMagic.every((byte, index) => value[index] === byte);
 
 /** Returns the object in the version in which it was stored. Throws if it cannot be decoded. */
-export const decodeStoredProtobuf = (value: Uint8Array): JsonObject => decoder.decode(value);
+export function decodeStoredProtobuf(value: Uint8Array): JsonObject {
+  const object = decoder.decode(value);
+  const { kind, spec } = object;
+  // Protobuf has no type fields in embedded objects, and kube-apiserver restores these ones.
+  const claims = kind === 'StatefulSet' && isJsonObject(spec) && spec['volumeClaimTemplates'];
+  if (Array.isArray(claims))
+    for (const claim of claims.filter(isJsonObject))
+      Object.assign(claim, { kind: 'PersistentVolumeClaim', apiVersion: 'v1' });
+  return object;
+}
 
 /** Converts a protobuf value to JSON for display. Any other value is returned unchanged. */
 export function protobufToJson(value: Uint8Array): Uint8Array {

@@ -135,6 +135,32 @@ function annotated(
   return Object.keys(all).length === 0 ? rest : { ...rest, annotations: all };
 }
 
+/** kube-apiserver writes this annotation with Go's field names, and unset fields as null. */
+function behaviorAnnotation(behavior: JsonObject | undefined): JsonObject | undefined {
+  const rulesOf = (rules: JsonObject | undefined): Json =>
+    rules === undefined
+      ? null
+      : {
+          StabilizationWindowSeconds: rules['stabilizationWindowSeconds'] ?? null,
+          SelectPolicy: rules['selectPolicy'] ?? null,
+          Policies:
+            some(
+              items(rules['policies']).map(({ type = '', value = 0, periodSeconds = 0 }) => ({
+                Type: type,
+                Value: value,
+                PeriodSeconds: periodSeconds,
+              })),
+            ) ?? null,
+          Tolerance: rules['tolerance'] ?? null,
+        };
+  return (
+    behavior && {
+      ScaleUp: rulesOf(child(behavior, 'scaleUp')),
+      ScaleDown: rulesOf(child(behavior, 'scaleDown')),
+    }
+  );
+}
+
 /** v2 -> v1. */
 export function scalerToV1(stored: KubeObject): KubeObject {
   const spec = child(stored, 'spec');
@@ -146,7 +172,7 @@ export function scalerToV1(stored: KubeObject): KubeObject {
     [keys.metrics]: some(others.map((metric) => flatten(metric, 'target'))),
     [keys.currentMetrics]: some(current.map((metric) => flatten(metric, 'current'))),
     [keys.conditions]: some(items(status?.['conditions'])),
-    [keys.behavior]: spec?.['behavior'],
+    [keys.behavior]: behaviorAnnotation(child(spec, 'behavior')),
   };
   const ours: Record<string, string> = {};
   for (const [key, value] of Object.entries(carried))
@@ -233,9 +259,11 @@ function withSmallNames(value: Json | undefined, depth = behaviorDepth): Json | 
   if (depth === 0) return value;
   if (Array.isArray(value)) return value.map((item) => withSmallNames(item, depth - 1) ?? null);
   if (!isJsonObject(value)) return value;
-  const small = Object.entries(value).map(([name, inner]) => [
-    name.charAt(0).toLowerCase() + name.slice(1),
-    withSmallNames(inner, depth - 1),
-  ]);
+  const small = Object.entries(value)
+    .filter(([, inner]) => inner !== null)
+    .map(([name, inner]) => [
+      name.charAt(0).toLowerCase() + name.slice(1),
+      withSmallNames(inner, depth - 1),
+    ]);
   return Object.fromEntries(small) as JsonObject; // as: of JSON
 }

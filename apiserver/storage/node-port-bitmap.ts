@@ -1,0 +1,97 @@
+// kube-apiserver records allocated node ports in one bitmap, while frontdesk has a key per port.
+// Where a store has that bitmap, frontdesk reads it and updates it in the Service's transaction, so
+// that the two servers never allocate the same port.
+import { internalError } from '../object/api-error.js';
+import { stringifyJson } from '../object/json.js';
+import type { KeyValueStore } from '../../store/index.js';
+import { unchanged, type Guard } from './guarded-write.js';
+import { guarded } from './store-failure.js';
+import { decodeKey, encodeKey } from './store-keys.js';
+import { protobufToJson } from './stored-protobuf.js';
+
+interface Bitmap {
+  readonly revision: number;
+  readonly first: number;
+  readonly last: number;
+  /** Bit `n` is set if port `first + n` is allocated. */
+  readonly bits: bigint;
+}
+
+const keyOf = (root: string): string => `${root}/ranges/servicenodeports`;
+
+/** Returns undefined if there is no usable bitmap. kube-apiserver then rebuilds it from Services. */
+async function readBitmap(store: KeyValueStore, root: string): Promise<Bitmap | undefined> {
+  const [kv] = (await guarded(store.range({ key: encodeKey(keyOf(root)) }))).kvs;
+  if (kv === undefined) return undefined;
+  try {
+    // Safe because any other shape throws below or fails the pattern.
+    const { range, data } = JSON.parse(decodeKey(protobufToJson(kv.value))) as {
+      range: string;
+      data?: string | null;
+    };
+    const [, first, last] = /^(\d{1,5})-(\d{1,5})$/.exec(range) ?? [];
+    if (first === undefined) return undefined;
+    const bits = BigInt(`0x0${Buffer.from(data ?? '', 'base64').toString('hex')}`);
+    return { revision: kv.modRevision, first: Number(first), last: Number(last), bits };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined if the store has no bitmap. */
+export async function portsInBitmap(
+  store: KeyValueStore,
+  root: string,
+): Promise<number[] | undefined> {
+  const bitmap = await readBitmap(store, root);
+  if (bitmap === undefined) return undefined;
+  const digits = Array.from(bitmap.bits.toString(2)).reverse();
+  return digits.flatMap((digit, offset) => (digit === '1' ? [bitmap.first + offset] : []));
+}
+
+/**
+ * Returns the update of the bitmap for a Service whose ports change from `before` to `after`.
+ * Returns a guard that fails if kube-apiserver has taken a port since it was chosen.
+ */
+export async function updateBitmap(
+  store: KeyValueStore,
+  root: string,
+  before: readonly number[],
+  after: readonly number[],
+): Promise<Guard | undefined> {
+  const added = after.filter((port) => !before.includes(port));
+  const removed = before.filter((port) => !after.includes(port));
+  const bitmap = added.length + removed.length > 0 ? await readBitmap(store, root) : undefined;
+  if (bitmap === undefined) return undefined;
+  const { revision, first, last } = bitmap;
+  const bitOf = (port: number): bigint =>
+    port < first || port > last ? 0n : 1n << BigInt(port - first);
+  const key = keyOf(root);
+  let { bits } = bitmap;
+  for (const port of removed) bits &= ~bitOf(port);
+  for (const port of added) {
+    // The key exists, so this condition fails and the write starts again with the allocation.
+    if ((bits & bitOf(port)) !== 0n) return takenGuard(key, port);
+    bits |= bitOf(port);
+  }
+  const hex = bits.toString(16);
+  const value = stringifyJson({
+    kind: 'RangeAllocation',
+    apiVersion: 'v1',
+    metadata: {},
+    range: `${first}-${last}`,
+    data: Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex').toString('base64'),
+  });
+  return {
+    ...unchanged({ key, revision }),
+    also: [{ type: 'put', key: encodeKey(key), value: encodeKey(value) }],
+  };
+}
+
+const maxAttempts = 16;
+
+const takenGuard = (key: string, port: number): Guard => ({
+  ...unchanged({ key, revision: 0 }),
+  lost: (_lost, times) =>
+    times < maxAttempts ? 'retry' : internalError(`node port ${port} is already allocated`),
+});
