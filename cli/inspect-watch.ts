@@ -33,7 +33,7 @@ export async function followChanges(
     const kv = shownPart(change.kv, flags);
     if (flags.output !== undefined && flags['keys-only'] !== true) {
       const { type, revision } = change;
-      process.stdout.write(await documentOf({ type, revision, kv }, flags.output));
+      process.stdout.write(documentOf({ type, revision, kv }, flags.output));
     } else process.stdout.write(`${lineOf(change, kv, flags, new Date())}\n`);
   }
 }

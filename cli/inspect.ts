@@ -47,7 +47,7 @@ async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promis
   };
   const shown = keys.map((key) => shownPart(key, flags));
   if (flags.output !== undefined) {
-    process.stdout.write(await documentOf({ revision, count, keys: shown }, flags.output));
+    process.stdout.write(documentOf({ revision, count, keys: shown }, flags.output));
     return;
   }
   const left = count > keys.length ? `, ${keys.length} shown` : '';
@@ -71,7 +71,7 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
   );
   if (flags.output !== undefined) {
     const document = { key, revision, compactRevision, events: shown };
-    process.stdout.write(await documentOf(document, flags.output));
+    process.stdout.write(documentOf(document, flags.output));
     return;
   }
   const name = printable(key);

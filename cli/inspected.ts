@@ -1,4 +1,6 @@
 // What /inspect/v1/keys answers, and how keys and values are shown.
+import { stringifyJson, toJson } from '../apiserver/object/json.js';
+import { stringifyYaml } from '../apiserver/object/yaml-writer.js';
 import type { ClientArguments } from './client-flags.js';
 import { printable } from './printable.js';
 
@@ -67,12 +69,11 @@ export function fitted(found: string, used: number): string {
 }
 
 /** For `-o json` and `-o yaml`. `sortKeys`: as kubectl prints YAML. */
-export async function textOf(value: unknown, form: string, sortKeys = false): Promise<string> {
-  if (form === 'json') return `${JSON.stringify(value, undefined, 2)}\n`;
-  const { dump } = await import('js-yaml');
-  return dump(value, { lineWidth: -1, noRefs: true, sortKeys });
+export function textOf(value: unknown, form: string, sortKeys = false): string {
+  const json = toJson(value);
+  return form === 'json' ? `${stringifyJson(json, 2)}\n` : stringifyYaml(json, { sortKeys });
 }
 
 /** One of many: what streams is one document after the other. */
-export const documentOf = async (value: unknown, form: string): Promise<string> =>
-  `${form === 'json' ? '' : '---\n'}${await textOf(value, form)}`;
+export const documentOf = (value: unknown, form: string): string =>
+  `${form === 'json' ? '' : '---\n'}${textOf(value, form)}`;

@@ -6,7 +6,8 @@ import { UsageError } from '../flags/config.js';
 import { children, text } from '../kinds/rules/fields.js';
 import { checkFields, struct, texts } from '../object/config-file.js';
 import { isJsonObject, type JsonObject } from '../object/kube-object.js';
-import { parseYaml } from '../object/yaml.js';
+import { decodeText } from '../object/text-encoding.js';
+import { parseYamlDocument } from '../object/yaml.js';
 
 const versions = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
 
@@ -82,7 +83,7 @@ async function read(path: string): Promise<ReadonlyMap<string, JsonObject>> {
 }
 
 async function readYaml(path: string): Promise<JsonObject> {
-  const [document] = parseYaml(await readFile(path, 'utf8'), { isFirstOnly: true });
+  const document = parseYamlDocument(decodeText(await readFile(path)));
   if (!isJsonObject(document)) throw new Error(`there is no object in ${path}`);
   return document;
 }

@@ -2,6 +2,7 @@
 // mounted volumes, where a link is turned to another folder.
 import { readFile } from 'node:fs/promises';
 import { pause, type Clock } from '../../store/index.js';
+import { decodeText } from '../object/text-encoding.js';
 import type { Log } from './log.js';
 
 const lookEveryMs = 5_000;
@@ -47,4 +48,4 @@ export async function followFiles<T>(
 }
 
 export const readFiles = (paths: readonly string[]): Promise<string[]> =>
-  Promise.all(paths.map((path) => readFile(path, 'utf8')));
+  Promise.all(paths.map(async (path) => decodeText(await readFile(path))));

@@ -1,6 +1,7 @@
 // Files that flags name: one that cannot be used is a mistake of whoever started the server, told with its flag.
 import { readFile } from 'node:fs/promises';
 import { UsageError } from '../flags/config.js';
+import { decodeText } from '../object/text-encoding.js';
 
 /** `read` throws an Error that says what is wrong. */
 export async function readNamed<T>(
@@ -9,7 +10,7 @@ export async function readNamed<T>(
   read: (text: string) => T | Promise<T>,
 ): Promise<T> {
   try {
-    return await read(await readFile(path, 'utf8'));
+    return await read(decodeText(await readFile(path)));
   } catch (error) {
     throw unusable(flag, path, error);
   }

@@ -1,7 +1,7 @@
 // What a write became on its way: the fields that were filled in, and what it asks of the store.
 import type { Txn } from '../../store/index.js';
 import { changedFields } from '../object/changed-fields.js';
-import { parseYaml } from '../object/yaml.js';
+import { parseYamlDocument } from '../object/yaml.js';
 import type { Fact, FieldChange } from './story.js';
 
 interface Asked {
@@ -75,7 +75,7 @@ function objectOf(bytes: Uint8Array): unknown {
   } catch {
     // It has passed the server's own reading, which takes YAML, too.
     try {
-      return parseYaml(text, { isFirstOnly: true })[0];
+      return parseYamlDocument(text);
     } catch {
       return undefined;
     }

@@ -1,21 +1,21 @@
-// Files of kube-apiserver's own kinds (apiserver.config.k8s.io), read as strictly: a field that nobody knows, or that is there
-// twice, is a mistake and not a wish unheard. What is wrong is said in upstream's words.
+// Reads kube-apiserver's configuration files (apiserver.config.k8s.io) as strictly as it does: an
+// unknown or duplicate field is an error. The messages follow kube-apiserver's.
 import { ownValue } from './json.js';
 import { isJsonObject, type Json, type JsonObject } from './kube-object.js';
-import { parseYaml } from './yaml.js';
+import { parseYamlDocument } from './yaml.js';
 
-/** What may stand in a place. */
+/** The type that a field must have. */
 export type Shape =
   | 'string'
   | 'bool'
   | 'any'
   | { readonly list: Shape }
-  /** Of any keys. */
+  /** A map with arbitrary keys. */
   | { readonly map: Shape }
   | Struct;
 
 interface Struct {
-  /** The name that Go's messages give it. */
+  /** The name of the type in error messages. */
   readonly struct: string;
   readonly fields: Readonly<Record<string, Shape>>;
 }
@@ -25,54 +25,53 @@ export const struct = (name: string, fields: Readonly<Record<string, Shape>>): S
   fields,
 });
 
-/** Fields that are texts. */
+/** Declares string fields. */
 export const texts = (...names: readonly string[]): Readonly<Record<string, Shape>> =>
   Object.fromEntries(names.map((name) => [name, 'string']));
 
-/** Of kube-apiserver's own group. */
+/** Returns the apiVersions for versions of the group apiserver.config.k8s.io. */
 export const versionsOfConfig = (...versions: readonly string[]): readonly string[] =>
   versions.map((version) => `apiserver.config.k8s.io/${version}`);
 
 export interface ConfigKind {
-  /** Its names, each with the apiVersions that have it. */
+  /** The accepted kinds, each with its apiVersions. */
   readonly kinds: Readonly<Record<string, readonly string[]>>;
   readonly shape: Struct;
 }
 
-/** Throws an Error that says what is wrong. */
-export function readConfigFile(text: string, wanted: ConfigKind): JsonObject {
+/** Parses and checks a configuration file. Throws an Error if it is invalid. */
+export function readConfigFile(text: string, expected: ConfigKind): JsonObject {
   if (text === '') throw new Error('empty config data');
-  const repeated: string[] = [];
-  const [document = null] = parseYaml(text, {
-    isFirstOnly: true,
-    onDuplicate: (message) => repeated.push(message),
+  const duplicates: string[] = [];
+  const document = parseYamlDocument(text, {
+    onDuplicate: (message) => duplicates.push(message),
   });
-  if (!isJsonObject(document)) throw new Error(`expected ${wanted.shape.struct}`);
-  checkKind(document, wanted);
-  const lines = `yaml: unmarshal errors:\n  ${repeated.join('\n  ')}`;
-  checkFields(document, wanted.shape, repeated.length === 0 ? [] : [lines]);
+  if (!isJsonObject(document)) throw new Error(`expected ${expected.shape.struct}`);
+  checkKind(document, expected);
+  const lines = `yaml: unmarshal errors:\n  ${duplicates.join('\n  ')}`;
+  checkFields(document, expected.shape, duplicates.length === 0 ? [] : [lines]);
   return document;
 }
 
-/** Throws an Error for a field that there is not, a value of another type, or `faults`, which were found before. */
+/** Throws an Error for unknown fields, for a value of the wrong type, or for `earlierErrors`. */
 export function checkFields(
   document: JsonObject,
   shape: Struct,
-  faults: readonly string[] = [],
+  earlierErrors: readonly string[] = [],
 ): void {
-  const found = [...faults, ...unknownFields(document, shape)];
+  const found = [...earlierErrors, ...unknownFields(document, shape)];
   if (found.length > 0) throw new Error(`strict decoding error: ${found.join(', ')}`);
 }
 
-/** In upstream's words. Throws an Error for a value of another type. */
+/** Returns a message for each unknown field. Throws an Error for a value of the wrong type. */
 export function unknownFields(document: JsonObject, shape: Struct): readonly string[] {
   const unknown: string[] = [];
   const fields = { ...texts('apiVersion', 'kind'), ...shape.fields };
-  look(document, { ...shape, fields }, '', unknown);
+  checkShape(document, { ...shape, fields }, '', unknown);
   return unknown.map((path) => `unknown field ${JSON.stringify(path)}`);
 }
 
-/** The file is not shown: there may be secrets in it. */
+/** The messages do not quote the file, because it may contain secrets. */
 function checkKind({ apiVersion, kind }: JsonObject, { kinds }: ConfigKind): void {
   if (kind === undefined) throw new Error("Object 'Kind' is missing");
   if (apiVersion === undefined) throw new Error("Object 'apiVersion' is missing");
@@ -84,39 +83,40 @@ function checkKind({ apiVersion, kind }: JsonObject, { kinds }: ConfigKind): voi
   );
 }
 
-/** What others have said may have more fields. Throws an Error for a value of another type. */
+/** Allows unknown fields, as in a webhook's response. Throws an Error for a value of the wrong type. */
 export function checkTypes(value: Json | undefined, shape: Shape): void {
-  look(value, shape, '', []);
+  checkShape(value, shape, '', []);
 }
 
-/** Throws for a value of another type; collects the paths of fields that there are not. */
-function look(value: Json | undefined, shape: Shape, path: string, unknown: string[]): void {
+/** Collects the paths of unknown fields. Throws an Error for a value of the wrong type. */
+function checkShape(value: Json | undefined, shape: Shape, path: string, unknown: string[]): void {
   if (value === undefined || value === null || shape === 'any') return;
   if (typeof shape === 'string') {
-    if (typeof value !== (shape === 'bool' ? 'boolean' : shape)) throw mistyped(value, path, shape);
+    if (typeof value !== (shape === 'bool' ? 'boolean' : shape))
+      throw typeError(value, path, shape);
     return;
   }
   if ('list' in shape) {
-    if (!Array.isArray(value)) throw mistyped(value, path, 'list');
+    if (!Array.isArray(value)) throw typeError(value, path, 'list');
     for (const [index, item] of value.entries())
-      look(item, shape.list, `${path}[${index}]`, unknown);
+      checkShape(item, shape.list, `${path}[${index}]`, unknown);
     return;
   }
-  if (!isJsonObject(value)) throw mistyped(value, path, 'struct' in shape ? shape.struct : 'map');
+  if (!isJsonObject(value)) throw typeError(value, path, 'struct' in shape ? shape.struct : 'map');
   if ('map' in shape) {
     for (const [key, inner] of Object.entries(value))
-      look(inner, shape.map, `${path}.${key}`, unknown);
+      checkShape(inner, shape.map, `${path}.${key}`, unknown);
     return;
   }
   for (const [name, inner] of Object.entries(value)) {
-    const place = path === '' ? name : `${path}.${name}`;
+    const fieldPath = path === '' ? name : `${path}.${name}`;
     const known = Object.hasOwn(shape.fields, name) ? shape.fields[name] : undefined;
-    if (known === undefined) unknown.push(place);
-    else look(inner, known, place, unknown);
+    if (known === undefined) unknown.push(fieldPath);
+    else checkShape(inner, known, fieldPath, unknown);
   }
 }
 
-const mistyped = (value: Json, path: string, wanted: string): Error => {
+const typeError = (value: Json, path: string, expected: string): Error => {
   const found = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
-  return new Error(`json: cannot unmarshal ${found} into field ${path} of type ${wanted}`);
+  return new Error(`json: cannot unmarshal ${found} into field ${path} of type ${expected}`);
 };

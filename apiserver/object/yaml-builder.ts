@@ -1,240 +1,207 @@
-// YamlBuilder: the values of a YAML text, made from js-yaml's events, so that nothing is lost, repeated keys are reported, and aliases
-// cannot blow up. Scalars are in yaml-scalar.ts.
+// Converts js-yaml's events to a JSON value. js-yaml's own loader would round 64-bit integers,
+// merge keys in another order, and put no limit on the size that aliases expand to.
 import type * as JsYaml from 'js-yaml';
 import type { Event } from 'js-yaml';
 import { cloneJson, setKey } from './json.js';
 import { isJsonObject, type Json, type JsonObject } from './kube-object.js';
-import { keyText, resolveScalar } from './yaml-scalar.js';
-
-/** What is wrong with a document, beginning with `line N: ` where the place is known. */
-export class YamlSyntaxError extends Error {
-  constructor(message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.name = 'YamlSyntaxError';
-  }
-}
+import { LineCounter, YamlSyntaxError } from './yaml-error.js';
+import { resolveKey, resolveScalar } from './yaml-scalar.js';
 
 export interface YamlOptions {
-  /** Nesting. */
-  readonly depthMax?: number;
-  /** More documents are refused. */
-  readonly documentsMax?: number;
-  /** Reads the first document and ignores what follows, as Go's Unmarshal does. */
-  readonly isFirstOnly?: boolean;
-  /** Values that aliases (`*a`, `<<: *a`) may add to the text's own. A long text counts for many, see charactersPerValue. */
-  readonly aliasedValuesMax?: number;
-  /** Gets `line 4: key "x" already set in map`, the first 100 times. The last value wins. */
+  /** The line number that messages give to the first line of the text. The default is 1. */
+  readonly firstLine?: number;
+  /** Receives `line 4: key "x" already set in map`, at most 100 times. The last value wins. */
   readonly onDuplicate?: (message: string) => void;
 }
 
-/** The real decoder stops telling there, too. */
-const duplicatesMax = 100;
-
-/** A text costs whoever prints it: one of a megabyte, meant a thousand times, is as large as a million short ones. */
+/** kube-apiserver reports no more than this either. */
+const maxDuplicates = 100;
+/** The number of values that aliases may add to a document. */
+const maxAliasedValues = 100_000;
+/** A long string counts as many values, because it costs as much to serialize. */
 const charactersPerValue = 32;
 
-interface Anchored {
+interface Anchor {
   readonly value: Json;
   readonly size: number;
 }
+
+type ScalarEvent = Extract<Event, { valueStart: number }>;
+type CollectionEvent = Extract<Event, { start: number; tagStart: number }>;
 
 export class YamlBuilder {
   readonly #source: string;
   readonly #events: readonly Event[];
   readonly #yaml: typeof JsYaml;
-  readonly #limits: Required<YamlOptions>;
-  #anchors = new Map<string, Anchored | undefined>();
-  #at = 0;
-  #built = 0;
-  #aliased = 0;
+  readonly #onDuplicate: YamlOptions['onDuplicate'];
+  readonly #lines: LineCounter;
+  /** The entry of a collection is undefined until the collection is complete. */
+  readonly #anchors = new Map<string, Anchor | undefined>();
+  /** The index of the next event. The first event only opens the document. */
+  #at = 1;
+  #builtValues = 0;
+  #aliasedValues = 0;
   #duplicates = 0;
-  #lineAt = 0;
-  #line = 1;
 
-  constructor(
-    source: string,
-    events: readonly Event[],
-    yaml: typeof JsYaml,
-    limits: Required<YamlOptions>,
-  ) {
+  constructor(source: string, events: readonly Event[], yaml: typeof JsYaml, options: YamlOptions) {
     this.#source = source;
     this.#events = events;
     this.#yaml = yaml;
-    this.#limits = limits;
+    this.#onDuplicate = options.onDuplicate;
+    this.#lines = new LineCounter(source, options.firstLine);
   }
 
-  documents(): Json[] {
-    const documents: Json[] = [];
-    while (this.#at < this.#events.length) {
-      this.#at++;
-      if (documents.length === this.#limits.documentsMax)
-        throw new YamlSyntaxError(`more than ${this.#limits.documentsMax} documents`);
-      this.#anchors = new Map();
-      documents.push(this.#isPop() ? null : this.#value());
-      this.#at++;
-      if (this.#limits.isFirstOnly) break;
-    }
-    return documents;
+  build(): Json {
+    const value = this.#isAtEnd() ? null : this.#value();
+    if (this.#at + 1 < this.#events.length) throw this.#error('unexpected end of the document');
+    return value;
   }
 
-  #isPop(): boolean {
-    return this.#events[this.#at]?.type === this.#yaml.EVENT_ID.POP;
+  #isAtEnd(): boolean {
+    const event = this.#events[this.#at];
+    return event === undefined || event.type === this.#yaml.EVENT_ID.POP;
   }
 
   #value(): Json {
     const event = this.#events[this.#at++];
     const id = this.#yaml.EVENT_ID;
-    if (event === undefined) throw new YamlSyntaxError('unexpected end of document');
-    this.#built++;
-    switch (event.type) {
-      case id.ALIAS:
-        return this.#alias(this.#slice(event.anchorStart, event.anchorEnd));
-      case id.SCALAR: {
-        const value = this.#scalar(event);
-        const more = typeof value === 'string' ? Math.floor(value.length / charactersPerValue) : 0;
-        this.#built += more;
-        this.#remember(event, value, 1 + more);
-        return value;
-      }
-      case id.SEQUENCE:
-      case id.MAPPING:
-        return this.#collection(event);
-      case id.DOCUMENT:
-      case id.POP:
-        throw new YamlSyntaxError('unexpected end of a collection');
-    }
+    this.#builtValues++;
+    if (event?.type === id.SCALAR) return this.#scalar(event);
+    if (event?.type === id.SEQUENCE || event?.type === id.MAPPING) return this.#collection(event);
+    if (event?.type === id.ALIAS) return this.#alias(this.#anchorName(event));
+    throw this.#error('did not find expected node content');
   }
 
-  #collection(event: Extract<Event, { start: number; tagStart: number }>): Json {
-    const isSequence = event.type === this.#yaml.EVENT_ID.SEQUENCE;
-    const tag = this.#tag(event);
-    if (tag !== undefined && tag !== (isSequence ? 'seq' : 'map'))
-      throw this.#error(event.start, `unsupported tag ${tag}`);
-    const before = this.#built;
-    if (event.anchorStart >= 0)
-      this.#anchors.set(this.#slice(event.anchorStart, event.anchorEnd), undefined);
-    const value = isSequence ? this.#sequence() : this.#mapping();
+  /** Kubernetes ignores the tag of a collection. */
+  #collection(event: CollectionEvent): Json {
+    const before = this.#builtValues;
+    const name = event.anchorStart < 0 ? undefined : this.#anchorName(event);
+    if (name !== undefined) this.#anchors.set(name, undefined);
+    const value = event.type === this.#yaml.EVENT_ID.SEQUENCE ? this.#sequence() : this.#mapping();
     this.#at++;
-    this.#remember(event, value, this.#built - before + 1);
+    // An anchor of the same name inside the collection comes later in the text, so it stays.
+    if (name !== undefined && this.#anchors.get(name) === undefined)
+      this.#anchors.set(name, { value, size: this.#builtValues - before + 1 });
     return value;
   }
 
   #sequence(): Json[] {
     const items: Json[] = [];
-    while (!this.#isPop()) items.push(this.#value());
+    while (!this.#isAtEnd()) items.push(this.#value());
     return items;
   }
 
+  /** Entries apply in order, so a merge key (`<<`) overrides the keys above it. */
   #mapping(): JsonObject {
     const object: JsonObject = {};
-    const merges: Json[] = [];
-    while (!this.#isPop()) {
-      const event = this.#events[this.#at];
+    while (!this.#isAtEnd()) {
       const key = this.#key();
-      const at = this.#positionOf(this.#events[this.#at]) ?? this.#positionOf(event) ?? 0;
-      const value = this.#value();
-      if (key === undefined) {
-        merges.push(value);
-        continue;
+      const valueIndex = this.#at;
+      if (key !== undefined) this.#set(object, key, this.#value(), valueIndex);
+      else {
+        for (const merged of this.#mergedMappings())
+          for (const [name, value] of Object.entries(merged))
+            this.#set(object, name, value ?? null, valueIndex);
       }
-      if (Object.hasOwn(object, key) && this.#duplicates++ < duplicatesMax) {
-        const quoted = JSON.stringify(key);
-        this.#limits.onDuplicate(`line ${this.#lineOf(at)}: key ${quoted} already set in map`);
-      }
-      setKey(object, key, value);
     }
-    for (const merge of merges) this.#merge(object, merge);
     return object;
   }
 
-  /** Undefined for the merge key `<<`. */
+  #set(object: JsonObject, key: string, value: Json, valueIndex: number): void {
+    if (Object.hasOwn(object, key) && this.#duplicates++ < maxDuplicates) {
+      const line = this.#lineOfEvent(valueIndex);
+      this.#onDuplicate?.(`line ${line}: key ${JSON.stringify(key)} already set in map`);
+    }
+    setKey(object, key, value);
+  }
+
+  /** Returns undefined for the merge key. */
   #key(): string | undefined {
     const event = this.#events[this.#at];
-    if (
-      event?.type === this.#yaml.EVENT_ID.SCALAR &&
-      event.style === this.#yaml.SCALAR_STYLE.PLAIN &&
-      event.tagStart < 0 &&
-      event.valueEnd - event.valueStart === 2 &&
-      this.#source.startsWith('<<', event.valueStart)
-    ) {
-      this.#at++;
-      return undefined;
+    if (event?.type !== this.#yaml.EVENT_ID.SCALAR) return this.#keyString(this.#value());
+    this.#at++;
+    this.#builtValues++;
+    const value = this.#scalar(event);
+    if (value === '<<') {
+      const tag = this.#tag(event);
+      if (tag === 'merge' || (tag === undefined && this.#isPlain(event))) return undefined;
     }
-    const position = this.#positionOf(event) ?? 0;
-    const text = keyText(this.#value());
-    if (text === undefined) throw this.#error(position, 'unsupported type of map key');
-    return text;
+    return this.#keyString(value);
   }
 
-  #merge(object: JsonObject, from: Json): void {
-    if (Array.isArray(from)) {
-      for (const item of from) this.#merge(object, item);
-      return;
-    }
-    if (!isJsonObject(from))
-      throw new YamlSyntaxError('map merge requires map or sequence of maps as the value');
-    for (const [key, value] of Object.entries(from))
-      if (value !== undefined && !Object.hasOwn(object, key)) setKey(object, key, value);
+  #keyString(value: Json): string {
+    const key = resolveKey(value);
+    if (key !== undefined) return key;
+    const hint = isJsonObject(value) ? '; is this an unrendered {{ template }}?' : '';
+    throw this.#error(`unsupported type of map key${hint}`);
   }
 
-  #scalar(event: Extract<Event, { valueStart: number }>): Json {
+  /** Returns the mappings of a merge key in the order to apply them: the first of a list wins. */
+  #mergedMappings(): JsonObject[] {
+    const isList = this.#events[this.#at]?.type === this.#yaml.EVENT_ID.SEQUENCE;
+    const value = this.#value();
+    const mappings = isList && Array.isArray(value) ? value.toReversed() : [value];
+    if (mappings.every(isJsonObject)) return mappings;
+    throw this.#error('map merge requires map or sequence of maps as the value');
+  }
+
+  #scalar(event: ScalarEvent): Json {
     const text = this.#yaml.getScalarValue(this.#source, event);
-    const isPlain = event.style === this.#yaml.SCALAR_STYLE.PLAIN;
-    const value = resolveScalar(text, isPlain, this.#tag(event));
-    if (value === undefined)
-      throw this.#error(event.valueStart, `cannot decode ${JSON.stringify(text)}`);
+    const tag = this.#tag(event);
+    const value = resolveScalar(text, this.#isPlain(event), tag);
+    if (value === undefined) {
+      const type = tag === undefined ? 'a JSON number' : `!!${tag}`;
+      throw this.#error(`cannot decode ${JSON.stringify(text)} as ${type}`);
+    }
+    const extra = typeof value === 'string' ? Math.floor(value.length / charactersPerValue) : 0;
+    this.#builtValues += extra;
+    if (event.anchorStart >= 0)
+      this.#anchors.set(this.#anchorName(event), { value, size: 1 + extra });
     return value;
   }
 
   #alias(name: string): Json {
-    if (!this.#anchors.has(name)) throw new YamlSyntaxError(`unknown anchor '${name}' referenced`);
-    const anchored = this.#anchors.get(name);
-    if (anchored === undefined) throw new YamlSyntaxError(`anchor '${name}' value contains itself`);
-    this.#aliased += anchored.size;
-    this.#built += anchored.size - 1;
-    if (this.#aliased > this.#limits.aliasedValuesMax)
-      throw new YamlSyntaxError('document contains excessive aliasing');
-    return cloneJson(anchored.value);
+    if (!this.#anchors.has(name)) throw this.#error(`unknown anchor '${name}' referenced`);
+    const anchor = this.#anchors.get(name);
+    if (anchor === undefined) throw this.#error(`anchor '${name}' value contains itself`);
+    this.#aliasedValues += anchor.size;
+    this.#builtValues += anchor.size - 1;
+    if (this.#aliasedValues > maxAliasedValues)
+      throw this.#error('document contains excessive aliasing');
+    return cloneJson(anchor.value);
   }
 
-  #remember(
-    { anchorStart, anchorEnd }: { anchorStart: number; anchorEnd: number },
-    value: Json,
-    size: number,
-  ): void {
-    if (anchorStart >= 0) this.#anchors.set(this.#slice(anchorStart, anchorEnd), { value, size });
+  #isPlain(event: ScalarEvent): boolean {
+    return event.style === this.#yaml.SCALAR_STYLE.PLAIN;
   }
 
-  /** `str` of `!!str`; undefined without a tag. */
-  #tag({ tagStart, tagEnd }: { tagStart: number; tagEnd: number }): string | undefined {
+  /** Returns `str` for `!!str`, and a custom tag as it is written. */
+  #tag({ tagStart, tagEnd }: ScalarEvent): string | undefined {
     if (tagStart < 0) return undefined;
-    const tag = this.#slice(tagStart, tagEnd);
-    return tag.replace(/^(?:!!|!?<?tag:yaml\.org,2002:)/, '').replace(/>$/, '');
+    return this.#source.slice(tagStart, tagEnd).replace(/^!!|^!<tag:yaml\.org,2002:|>$/g, '');
   }
 
-  #slice(start: number, end: number): string {
-    return this.#source.slice(start, end).replace(/^[&*]/, '');
+  #anchorName({ anchorStart, anchorEnd }: { anchorStart: number; anchorEnd: number }): string {
+    return this.#source.slice(anchorStart, anchorEnd);
   }
 
-  #positionOf(event: Event | undefined): number | undefined {
-    if (event === undefined) return undefined;
-    if ('valueStart' in event) return event.valueStart < 0 ? undefined : event.valueStart;
-    if ('start' in event) return event.start;
-    return 'anchorStart' in event ? event.anchorStart : undefined;
-  }
-
-  /** Lines are asked for in rising order mostly, so counting goes on from the last place. */
-  #lineOf(position: number): number {
-    if (position < this.#lineAt) {
-      this.#lineAt = 0;
-      this.#line = 1;
+  /** An event without a position, such as an empty value, takes that of the event before it. */
+  #lineOfEvent(index: number): number {
+    for (let at = index; at >= 0; at--) {
+      const offset = offsetOf(this.#events[at]);
+      if (offset >= 0) return this.#lines.lineAt(offset);
     }
-    for (; this.#lineAt < position; this.#lineAt++)
-      if (this.#source.charCodeAt(this.#lineAt) === 0x0a) this.#line++;
-    return this.#line;
+    return this.#lines.lineAt(0);
   }
 
-  #error(position: number, message: string): YamlSyntaxError {
-    return new YamlSyntaxError(`line ${this.#lineOf(position)}: ${message}`);
+  #error(reason: string): YamlSyntaxError {
+    return new YamlSyntaxError(this.#lineOfEvent(this.#at - 1), reason);
   }
+}
+
+function offsetOf(event: Event | undefined): number {
+  if (event === undefined) return -1;
+  if ('valueStart' in event) return event.valueStart;
+  if ('start' in event) return event.start;
+  return 'anchorStart' in event ? event.anchorStart : -1;
 }

@@ -1,75 +1,94 @@
-// Writes YAML in kubectl's block style.
+// Writes YAML in kubectl's style: block collections, two spaces per level, lists at the indentation
+// of their key. The output reads back as the same value in Kubernetes and in YAML 1.2 parsers.
 import type { Json } from './kube-object.js';
+import { maxImplicitKeyLength } from './yaml-dialect.js';
 
-export function stringifyYaml(value: Json): string {
+export interface YamlWriterOptions {
+  /** Whether keys are sorted, which is the default, or keep their order. */
+  readonly sortKeys?: boolean;
+}
+
+/** Returns one YAML document that ends with a line break. Undefined fields are left out. */
+export function stringifyYaml(value: Json, { sortKeys = true }: YamlWriterOptions = {}): string {
   const lines: string[] = [];
-  writeBlock(value, '', lines);
+
+  /** `lead` replaces the indentation of the first line, which may hold the dash of a list item. */
+  function write(node: Json, indent: string, lead: string): void {
+    let start = lead;
+    if (isInline(node)) lines.push(lead + formatInline(node, indent));
+    else if (Array.isArray(node)) {
+      for (const item of node) {
+        write(item, `${indent}  `, `${start}- `);
+        start = indent;
+      }
+    } else if (typeof node === 'object' && node !== null) {
+      const keys = Object.keys(node);
+      for (const key of sortKeys ? keys.sort() : keys) {
+        const field = node[key];
+        if (field === undefined) continue;
+        let name = formatString(key);
+        if (name.length > maxImplicitKeyLength) name = `? ${name}\n${indent}`;
+        const inner = Array.isArray(field) ? indent : `${indent}  `;
+        if (isInline(field)) lines.push(`${start}${name}: ${formatInline(field, inner)}`);
+        else {
+          lines.push(`${start}${name}:`);
+          write(field, inner, inner);
+        }
+        start = indent;
+      }
+    }
+  }
+
+  write(value, '', '');
   return `${lines.join('\n')}\n`;
 }
 
-/** `lead` stands before the first line instead of the indent: the dash of the item that the block is. */
-function writeBlock(value: Json, indent: string, lines: string[], lead = indent): void {
-  let start = lead;
-  if (Array.isArray(value) && value.length > 0) {
-    for (const item of value) {
-      writeItem(`${start}-`, item, `${indent}  `, lines);
-      start = indent;
-    }
-    return;
-  }
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-    const keys = Object.keys(value).sort();
-    for (const key of keys) {
-      const child = value[key];
-      if (child === undefined) continue;
-      writeMember(`${start}${scalar(key)}:`, child, indent, lines);
-      start = indent;
-    }
-    if (keys.length > 0) return;
-  }
-  lines.push(`${lead}${inline(value)}`);
-}
+const isInline = (value: Json): boolean =>
+  typeof value !== 'object' ||
+  value === null ||
+  (Array.isArray(value) ? value : Object.values(value)).every((child) => child === undefined);
 
-/** An item's block starts on the dash's own line. */
-function writeItem(dash: string, value: Json, indent: string, lines: string[]): void {
-  if (isInline(value)) lines.push(`${dash} ${inline(value)}`);
-  else writeBlock(value, indent, lines, `${dash} `);
-}
-
-function writeMember(name: string, value: Json, indent: string, lines: string[]): void {
-  if (isInline(value)) {
-    lines.push(`${name} ${inline(value)}`);
-    return;
-  }
-  lines.push(name);
-  // Lists stand at their key's own indent, as kubectl prints them.
-  writeBlock(value, Array.isArray(value) ? indent : `${indent}  `, lines);
-}
-
-function isInline(value: Json): boolean {
-  if (Array.isArray(value)) return value.length === 0;
-  return typeof value !== 'object' || value === null || Object.keys(value).length === 0;
-}
-
-function inline(value: Json): string {
+function formatInline(value: Json, indent: string): string {
+  if (typeof value === 'string')
+    return indent !== '' && fitsLiteralBlock(value)
+      ? literalBlock(value, indent)
+      : formatString(value);
   if (Array.isArray(value)) return '[]';
   if (typeof value === 'object' && value !== null) return '{}';
-  return typeof value === 'string' ? scalar(value) : String(value);
+  // YAML 1.1 parsers other than Kubernetes' need a decimal point before an exponent.
+  return String(value).replace(/^(-?\d)e/, '$1.0e');
 }
 
-const plain = /^[A-Za-z_/][\w./-]*$/;
-const reserved = /^(?:y|n|yes|no|true|false|on|off|null|nan|inf)$/i;
+/** Matches control characters, Unicode line breaks, the BOM and unpaired surrogates. */
+const needsEscape =
+  /[^\t\n -~\xa0-\u2027\u202a-\ud7ff\ue000-\ufefe\uff00-\ufffd\u{10000}-\u{10ffff}]/u;
 
-/**
- * Characters that YAML does not let stand as they are, or that end a line in it. JSON escapes those before the blank and
- * half surrogate pairs.
- */
-const unprintable = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
+/** Leading whitespace, trailing spaces and trailing blank lines are only visible inside quotes. */
+const fitsLiteralBlock = (text: string): boolean =>
+  text.includes('\n') && !/^\s|[ \t]\n|[ \t]$|\n\n$/.test(text) && !needsEscape.test(text);
 
-const scalar = (text: string): string =>
-  plain.test(text) && !reserved.test(text)
-    ? text
-    : JSON.stringify(text).replaceAll(
-        unprintable,
-        (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-      );
+function literalBlock(text: string, indent: string): string {
+  const hasFinalBreak = text.endsWith('\n');
+  const body = `\n${hasFinalBreak ? text.slice(0, -1) : text}`;
+  return `${hasFinalBreak ? '|' : '|-'}${body.replaceAll(/\n(?!\n)/g, `\n${indent}`)}`;
+}
+
+const identifier = /^[A-Za-z_/][\w./-]*$/;
+const keyword = /^(?:y|n|yes|no|true|false|on|off|null|~|=|<<|[-+]?\.(?:inf|nan))?$/i;
+/** Matches what some YAML parser reads as a number, a date or a base 60 number. */
+const numberLike =
+  /^[-+]?(?:[\d_:]*(?:\.[\d_]*)?(?:e[-+_]*[\d_]+)?|_*0_*[box][\da-f_]*)$|^\d{4}-\d\d?-\d\d?(?:$|[t ])/i;
+const hasSyntax =
+  /^(?:[\s,[\]{}#&*!|>'"%@`]|[-?:](?: |$)|(?:---|\.\.\.)(?: |$))|[\t\n]|: | #|[:\s]$/;
+
+function formatString(text: string): string {
+  const isPlain =
+    identifier.test(text) ||
+    !(hasSyntax.test(text) || numberLike.test(text) || needsEscape.test(text));
+  if (isPlain && !keyword.test(text)) return text;
+  // A JSON string is a double-quoted YAML scalar once these characters are escaped too.
+  return JSON.stringify(text).replaceAll(
+    /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}

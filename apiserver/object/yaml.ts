@@ -1,93 +1,63 @@
-// YAML in, as sigs.k8s.io/yaml reads it: YAML 1.1 words and numbers, every key a string, no dates, no custom tags.
-// js-yaml finds the syntax (its event stream); yaml-builder.ts makes values of it.
+// Reads a YAML document as Kubernetes does. yaml-dialect.ts adapts the syntax, js-yaml parses it,
+// and yaml-builder.ts converts the parser's events to a JSON value.
 import { createRequire } from 'node:module';
 import type * as JsYaml from 'js-yaml';
 import { jsonDepthMax, JsonSyntaxError, parseJson } from './json.js';
 import type { Json } from './kube-object.js';
-import { YamlBuilder, YamlSyntaxError, type YamlOptions } from './yaml-builder.js';
+import { YamlBuilder, type YamlOptions } from './yaml-builder.js';
+import { toYaml12 } from './yaml-dialect.js';
+import { YamlSyntaxError } from './yaml-error.js';
 
-export { YamlSyntaxError } from './yaml-builder.js';
+export { YamlSyntaxError } from './yaml-error.js';
 
-const defaultOptions = {
-  depthMax: jsonDepthMax,
-  documentsMax: 1000,
-  isFirstOnly: false,
-  aliasedValuesMax: 100_000,
-  onDuplicate: () => undefined,
-} satisfies Required<YamlOptions>;
+let jsYaml: typeof JsYaml | undefined;
 
-// Loaded with the first YAML document: most servers never see one, and it costs 10 ms.
-// Typed by the package's own declarations.
-const loadPackage = (): typeof JsYaml => createRequire(import.meta.url)('js-yaml') as typeof JsYaml;
+/** The package is loaded on first use, because it costs 10 ms and most servers never read YAML. */
+const loadJsYaml = (): typeof JsYaml =>
+  // Safe because the type is the package's own declaration.
+  (jsYaml ??= createRequire(import.meta.url)('js-yaml') as typeof JsYaml);
 
-/** All documents of a text; an empty one is null. Throws YamlSyntaxError. */
-export function parseYaml(text: string, options: YamlOptions = {}): Json[] {
-  const limits = { ...defaultOptions, ...options };
-  const json = parseJsonInYaml(text, limits.depthMax);
-  if (json !== undefined) return [json];
-  const yaml = loadPackage();
-  const whole = text.startsWith('\ufeff') ? text.slice(1) : text;
-  let source = limits.isFirstOnly ? firstDocument(whole) : whole;
-  let charactersAgain = 0;
-  for (;;) {
-    try {
-      const events = yaml.parseEvents(source, { maxDepth: limits.depthMax });
-      return new YamlBuilder(source, events, yaml, limits).documents();
-    } catch (error) {
-      if (!(error instanceof yaml.YAMLException)) throw error;
-      charactersAgain += source.length;
-      const indented = charactersAgain <= charactersAgainMax && indentFlow(source, error);
-      if (indented === false) {
-        const line = error.mark === undefined ? '' : `line ${error.mark.line + 1}: `;
-        throw new YamlSyntaxError(line + error.reason, { cause: error });
-      }
-      source = indented;
-    }
+/**
+ * Returns the first document of `text`, or null if it is empty. Like kube-apiserver, it ignores
+ * later documents; manifest-reader.ts reads files that have several. Throws YamlSyntaxError.
+ */
+export function parseYamlDocument(text: string, options: YamlOptions = {}): Json {
+  const json = parseJsonInYaml(text);
+  if (json !== undefined) return json;
+  const { firstLine = 1 } = options;
+  const source = toYaml12(text, firstLine);
+  const yaml = loadJsYaml();
+  try {
+    const events = yaml.parseEvents(source, { maxDepth: jsonDepthMax });
+    return new YamlBuilder(source, events, yaml, options).build();
+  } catch (cause) {
+    if (!(cause instanceof yaml.YAMLException)) throw cause;
+    throw new YamlSyntaxError(firstLine + (cause.mark?.line ?? 0), cause.reason, { cause });
   }
 }
 
-/** In JSON's strings these are what they are; YAML refuses them, or takes them for the end of a line. */
-const unlikeYaml = /\\u|[\u007f-\u009f\u2028\u2029\ufffe\uffff]/;
+/** Returns the non-empty documents of a text. New code uses manifest-reader.ts. */
+export const parseYaml = (text: string, _options?: { isFirstOnly: true }): Json[] =>
+  text
+    .split(/^(?=---\s)/m)
+    .map((document) => parseYamlDocument(document))
+    .filter((value) => value !== null);
 
-/** Programs mostly write JSON, which is YAML and read in a fifth of the time. Undefined: it is none, or something is wrong with it. */
-export function parseJsonInYaml(text: string, depthMax = jsonDepthMax): Json | undefined {
-  if (!text.startsWith('{') || unlikeYaml.test(text)) return undefined;
-  const repeated: string[] = [];
+/** Matches what is valid in a JSON string but may be an error or a line break in YAML. */
+const differsInYaml = /\\[u/]|[\u007f-\u009f\u2028\u2029\ufffe\uffff]/;
+
+/**
+ * Programs mostly send JSON, which is also YAML and parses five times as fast. Returns undefined
+ * if the text needs the YAML parser.
+ */
+export function parseJsonInYaml(text: string): Json | undefined {
+  if (!text.startsWith('{') || differsInYaml.test(text)) return undefined;
+  const duplicates: string[] = [];
   try {
-    const value = parseJson(text, { depthMax, onDuplicate: (path) => repeated.push(path) });
-    return repeated.length > 0 ? undefined : value;
+    const value = parseJson(text, { onDuplicate: (path) => duplicates.push(path) });
+    return duplicates.length > 0 ? undefined : value;
   } catch (error) {
     if (error instanceof JsonSyntaxError) return undefined;
     throw error;
   }
-}
-
-/**
- * js-yaml reads all of a text before it gives anything: a million empty documents behind the first would take a second. A line
- * that begins with a marker ends a document wherever it stands, also within a text.
- */
-function firstDocument(text: string): string {
-  const markers = /^(?:---|\.\.\.)(?=\s|$)/gm;
-  const first = markers.exec(text);
-  if (first === null) return text;
-  const isOpening =
-    first[0] === '---' &&
-    text
-      .slice(0, first.index)
-      .split('\n')
-      .every((line) => /^\s*(?:[#%]|$)/.test(line));
-  return text.slice(0, isOpening ? markers.exec(text)?.index : first.index);
-}
-
-/** Of all further readings together: some 20 ms. */
-const charactersAgainMax = 1 << 20;
-
-/**
- * Go's parser does not mind how the lines of a `[…]` or `{…}` are indented; js-yaml wants them further in than what they
- * belong to. Space in front of such a line is no part of any value, so it is given some.
- */
-function indentFlow(source: string, { reason, mark }: JsYaml.YAMLException): string | false {
-  if (reason !== 'deficient indentation' || mark === undefined) return false;
-  const start = source.lastIndexOf('\n', mark.position - 1) + 1;
-  return `${source.slice(0, start)}${' '.repeat(40)}${source.slice(start)}`;
 }

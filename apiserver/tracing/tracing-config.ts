@@ -7,6 +7,7 @@ import {
   versionsOfConfig,
   type ConfigKind,
 } from '../object/config-file.js';
+import { decodeText } from '../object/text-encoding.js';
 
 export interface TracingConfig {
   /** gRPC target without TLS: `host:port` or `unix:///path`. */
@@ -24,7 +25,7 @@ const perMillion = 1_000_000;
 /** Throws UsageError. */
 export async function readTracingConfig(path: string): Promise<TracingConfig> {
   try {
-    return tracingConfig(await readFile(path, 'utf8'));
+    return tracingConfig(decodeText(await readFile(path)));
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     throw new UsageError(`--tracing-config-file ${path}: ${why}`);

@@ -3,7 +3,8 @@
 import { badRequest, unsupportedMediaType, type ApiError } from '../object/api-error.js';
 import { JsonSyntaxError, parseJson, type WholeFloat } from '../object/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
-import { parseYaml, YamlSyntaxError } from '../object/yaml.js';
+import { decodeYamlText } from '../object/text-encoding.js';
+import { parseYamlDocument, YamlSyntaxError } from '../object/yaml.js';
 import { repeatedText } from './prune.js';
 
 export interface Decoded<T extends Json = Json> {
@@ -46,12 +47,10 @@ export function objectIn(decoded: Decoded, bytes: Uint8Array, kind: string): Dec
 
 /** Any value (a patch, say): YAML when the media type ends so, JSON else. Throws ApiError (400). */
 export function decodeValue(bytes: Uint8Array, mediaType: string, kind = ''): Decoded {
-  const text = utf8.decode(bytes);
   const duplicates: string[] = [];
   try {
     if (mediaType.endsWith('yaml')) {
-      const [value = null] = parseYaml(text, {
-        isFirstOnly: true,
+      const value = parseYamlDocument(decodeYamlText(bytes), {
         onDuplicate: (message) => {
           if (duplicates.length < duplicatesMax) duplicates.push(message);
         },
@@ -60,7 +59,7 @@ export function decodeValue(bytes: Uint8Array, mediaType: string, kind = ''): De
     }
     const seen = new Set<string>();
     const wholeFloats: WholeFloat[] = [];
-    const value = parseJson(text, {
+    const value = parseJson(utf8.decode(bytes), {
       wholeFloats,
       onDuplicate: (path) => {
         if (seen.size < duplicatesMax) seen.add(path);

@@ -3,7 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { UsageError, variableOf } from '../../apiserver/flags/flag-table.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apiserver/object/kube-object.js';
-import { parseYaml } from '../../apiserver/object/yaml.js';
+import { decodeText } from '../../apiserver/object/text-encoding.js';
+import { parseYamlDocument } from '../../apiserver/object/yaml.js';
 import { currentName } from './other-flags.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -91,12 +92,12 @@ function textOf(name: string, value: Json, isDuration: boolean): string {
 function readYaml(path: string): JsonObject {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = decodeText(readFileSync(path));
   } catch (error) {
     throw new UsageError(`--config-file: ${messageOf(error)}`);
   }
   try {
-    const [document = null] = parseYaml(text, { isFirstOnly: true });
+    const document = parseYamlDocument(text);
     if (document === null) return {};
     if (!isJsonObject(document)) throw new Error('expected a mapping');
     return document;

@@ -1,5 +1,7 @@
 // frontdesk blame KIND/NAME: the object as YAML, each line with the change that set it last.
 import { membersOf } from '../../apiserver/object/changed-fields.js';
+import { toJson } from '../../apiserver/object/json.js';
+import { stringifyYaml } from '../../apiserver/object/yaml-writer.js';
 import { fitted } from '../inspected.js';
 import { paint } from '../paint.js';
 import { shownName } from '../resource-names.js';
@@ -31,7 +33,7 @@ export async function blame(argv: readonly string[]): Promise<number> {
     const advice = `was deleted in revision ${goneAt}; eval "$(frontdesk at ${then})" leads to the time before`;
     throw new Error(goneAt === 0 ? `there is no ${name}` : `${name} ${advice}`);
   }
-  process.stdout.write(await blamed(object, marked));
+  process.stdout.write(blamed(object, marked));
   return 0;
 }
 
@@ -43,10 +45,8 @@ interface Line {
 }
 
 /** managedFields are what the marks were made of. */
-export async function blamed(object: KubernetesObject, marked: Marked): Promise<string> {
-  const { dump } = await import('js-yaml');
-  const print: Print = (value) =>
-    dump(value, { lineWidth: -1, noRefs: true, quoteStyle: 'double' }).trimEnd().split('\n');
+export function blamed(object: KubernetesObject, marked: Marked): string {
+  const print: Print = (value) => stringifyYaml(toJson(value)).trimEnd().split('\n');
   const metadata = Object.entries(object.metadata ?? {}).filter(
     ([name]) => name !== 'managedFields',
   );

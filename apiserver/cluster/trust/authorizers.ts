@@ -11,6 +11,7 @@ import { UsageError } from '../../flags/flag-table.js';
 import type { AuthorizationMode } from '../../flags/flag-values.js';
 import type { MetricFamily } from '../../../store/index.js';
 import type { FollowedFiles } from '../followed-file.js';
+import { decodeText } from '../../object/text-encoding.js';
 import type { AuthorizerChoice } from './authorization-configuration.js';
 import type { WebhookAuthorizers } from './webhook-authorizers.js';
 
@@ -121,7 +122,7 @@ class AllAuthorizers {
         const { policyFile } = this.#config;
         if (policyFile === undefined) throw new Error('ABAC needs --authorization-policy-file');
         const { Abac } = await import('../../access/abac.js');
-        return new Abac(await readFile(policyFile, 'utf8'));
+        return new Abac(decodeText(await readFile(policyFile)));
       }
       case 'Node': {
         const { NodeAuthorizer } = await import('../../access/node/node-authorizer.js');

@@ -3,7 +3,7 @@ import { children, flag, text, texts } from '../../kinds/rules/fields.js';
 import { struct, unknownFields, type Shape } from '../../object/config-file.js';
 import { linesOf } from '../../object/field-error.js';
 import { isJsonObject, type JsonObject } from '../../object/kube-object.js';
-import { parseYaml } from '../../object/yaml.js';
+import { parseYamlDocument } from '../../object/yaml.js';
 import type { UserInfo } from '../../object/user-info.js';
 import type { RequestInfo } from '../stages/request-info.js';
 import { levels, policyFaults, stages } from './policy-faults.js';
@@ -59,7 +59,7 @@ export function parseAuditPolicy(
   source: string,
   tell: (mistakes: readonly string[]) => void = () => undefined,
 ): AuditPolicy {
-  const [policy] = parseYaml(source, { isFirstOnly: true });
+  const policy = parseYamlDocument(source);
   if (
     !isJsonObject(policy) ||
     policy['kind'] !== 'Policy' ||

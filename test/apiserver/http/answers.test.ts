@@ -81,7 +81,7 @@ describe('the form of an answer', () => {
     const names = Array.from({ length: 101 }, (_, index) => `long-${index}`);
     for (const name of names)
       await server.post(secrets, { apiVersion: 'v1', kind: 'Secret', metadata: { name } });
-    const ageless = (text: string): string => text.replaceAll(/"\d+s"/g, '"now"');
+    const ageless = (text: string): string => text.replaceAll(/"\d+s"|(?<=- )\d+s$/gm, '"now"');
     for (const as of ['', ';as=Table;g=meta.k8s.io;v=v1']) {
       const asked = (format: string) => ({ headers: { Accept: `application/${format}${as}` } });
       const json: unknown = JSON.parse(ageless((await server.ask(secrets, asked('json'))).text));

@@ -48,7 +48,7 @@ describe('YAML', () => {
         a: {},
       }),
     ).toBe(
-      'a: {}\nkind: Pod\nspec:\n  containers:\n  - args:\n    - "-x"\n    - "yes"\n    name: a\n',
+      'a: {}\nkind: Pod\nspec:\n  containers:\n  - args:\n    - -x\n    - "yes"\n    name: a\n',
     );
   });
 });

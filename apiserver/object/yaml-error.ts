@@ -1,0 +1,28 @@
+/** A YAML document cannot be read. The message starts with `line N: `. */
+export class YamlSyntaxError extends Error {
+  override readonly name = 'YamlSyntaxError';
+
+  constructor(line: number, reason: string, options?: ErrorOptions) {
+    super(`line ${line}: ${reason}`, options);
+  }
+}
+
+/** Converts offsets into a text to line numbers. Ascending offsets take linear time in total. */
+export class LineCounter {
+  readonly #text: string;
+  readonly #firstLine: number;
+  #offset = 0;
+  #breaks = 0;
+
+  constructor(text: string, firstLine = 1) {
+    this.#text = text;
+    this.#firstLine = firstLine;
+  }
+
+  lineAt(offset: number): number {
+    const text = this.#text;
+    while (this.#offset < offset) if (text[this.#offset++] === '\n') this.#breaks++;
+    while (this.#offset > offset) if (text[--this.#offset] === '\n') this.#breaks--;
+    return this.#firstLine + this.#breaks;
+  }
+}
