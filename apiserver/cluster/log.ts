@@ -4,7 +4,7 @@
 import { inspect } from 'node:util';
 import type { Clock } from '../../store/clock.js';
 
-/** Every message there is; docs/operations.md says what each means. */
+/** Every log message and its level. docs/monitoring.md tells operators how to respond. */
 export const logMessages = {
   'admission plugin is not implemented': 'warn',
   'audit policy has mistakes': 'warn',

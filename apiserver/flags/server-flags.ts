@@ -1,4 +1,4 @@
-// The server's flags: the table that parsing, --help and docs/operations.md follow. Names and meanings are
+// The server's flags: the table that parsing, --help and docs/cli.md follow. Names and meanings are
 // kube-apiserver's and etcd's. Read next: config.ts (what becomes of them).
 import { accountFlags } from './account-flags.js';
 import { admissionFlags } from './admission-flags.js';

@@ -1,5 +1,5 @@
 // Restore: all members stop, each gets a new store made from one backup, and they start again. Names, addresses and certificates
-// stay, so that clients go on with the kubeconfig they have. By hand it is the same: docs/operations.md.
+// stay, so that clients go on with the kubeconfig they have. docs/backup-restore.md has the manual steps.
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Restored } from '../../apiserver/console/processes.js';

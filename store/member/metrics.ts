@@ -1,4 +1,4 @@
-// What a member tells about itself, under etcd's names. What of etcd's it does not count: docs/compatibility.md.
+// What a member tells about itself, under etcd's names. What of etcd's it does not count: docs/etcd.md.
 import { metric, type MetricFamily } from '../metrics.js';
 import type { SharedParts } from './parts.js';
 

@@ -1,20 +1,9 @@
-// The links between the pages of the documentation: each leads to a file that is there, and to a heading in it.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
+import { allPages, readPage, root } from './pages.js';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
-const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-const pages = [
-  'README.md',
-  'CHANGELOG.md',
-  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
-    .map((path) => join('docs', path)),
-];
-
-/** As GitHub names a heading: small letters, hyphens for blanks, no other signs. */
+/** Returns the anchor that GitHub generates for a heading. */
 const anchorOf = (heading: string): string =>
   heading
     .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
@@ -23,7 +12,7 @@ const anchorOf = (heading: string): string =>
     .replace(/ /g, '-');
 
 function anchorsOf(path: string): string[] {
-  const prose = read(path).replace(/^ *```[^]*?^ *```$/gm, '');
+  const prose = readPage(path).replace(/^ *```[^]*?^ *```$/gm, '');
   return [...prose.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => anchorOf(heading));
 }
 
@@ -34,12 +23,19 @@ function isBroken(page: string, link: string): boolean {
   return anchor !== undefined && target.endsWith('.md') && !anchorsOf(target).includes(anchor);
 }
 
-it('lead somewhere', () => {
-  const broken = pages.flatMap((page) =>
-    [...read(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)]
-      .map(([, link = '']) => link)
+const linksOf = (page: string): string[] =>
+  [...readPage(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => link);
+
+it('each relative link points to an existing file and heading', () => {
+  const broken = allPages.flatMap((page) =>
+    linksOf(page)
       .filter((link) => isBroken(page, link))
       .map((link) => `${page}: ${link}`),
   );
   expect(broken).toEqual([]);
+});
+
+it('the README links to each page of the manual', () => {
+  const pages = allPages.filter((page) => /^docs\/[^/]+$/.test(page));
+  expect(linksOf('README.md')).toEqual(expect.arrayContaining(pages));
 });

@@ -1,5 +1,5 @@
 // Short runs of a whole cluster with fixed seeds; more of them in more-seeds.long.test.ts. What a run is: run.ts; what is
-// checked: checkers/. When one fails, the message says how to see it again; docs/simulation.md says what can be made of it.
+// checked: checkers/. When one fails, the message says how to see it again; docs/verification.md says what can be made of it.
 import { describe, expect, it } from '@jest/globals';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 import { runSimulation, shortRun } from './run.js';

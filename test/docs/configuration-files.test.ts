@@ -1,0 +1,33 @@
+// These files name remote servers, so the tests parse them instead of starting a server with them.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { parseConfiguration } from '../../apiserver/access/openid/configuration.js';
+import { rulesOf } from '../../apiserver/access/openid/rules.js';
+import { authorizersIn } from '../../apiserver/cluster/trust/authorization-configuration.js';
+import { startAccessWebhook } from '../support/access-webhook.js';
+import { blocksOf } from './pages.js';
+
+function exampleOf(kind: string): string {
+  const blocks = blocksOf('docs/access-control.md');
+  return blocks.find(({ code }) => code.includes(`\nkind: ${kind}\n`))?.code ?? '';
+}
+
+it('the example AuthenticationConfiguration is valid', () => {
+  const file = parseConfiguration(exampleOf('AuthenticationConfiguration'));
+  expect(rulesOf(file, ['https://kubernetes.default.svc']).jwt).toHaveLength(1);
+});
+
+it('the example AuthorizationConfiguration is valid', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-docs-'));
+  const office = await startAccessWebhook(directory);
+  try {
+    const file = exampleOf('AuthorizationConfiguration');
+    const local = file.replace('/etc/frontdesk/office.kubeconfig', office.kubeconfig);
+    expect((await authorizersIn(local)).map(({ name }) => name)).toEqual(['rbac', 'office']);
+  } finally {
+    await office.close();
+    await rm(directory, { recursive: true });
+  }
+});

@@ -1,0 +1,26 @@
+import { execFile } from 'node:child_process';
+import { cp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from '@jest/globals';
+import { blocksOf, handwrittenPages, readPage, root } from './pages.js';
+import { createProject } from './run-page.js';
+
+const excerpts = handwrittenPages.flatMap(blocksOf).filter(({ marker }) => /^from=/.test(marker));
+
+it.each(excerpts)('the block marked $marker is an excerpt of that example', ({ marker, code }) => {
+  const oneLine = (text: string): string => text.trim().replace(/\s+/g, ' ');
+  expect(oneLine(readPage(`docs/examples/${marker.slice(5)}`))).toContain(oneLine(code));
+});
+
+it('the node:test example passes with no other package than frontdesk', async () => {
+  const cwd = await createProject();
+  try {
+    await cp(join(root, 'docs/examples/node-test'), cwd, { recursive: true });
+    const env = { ...process.env, NODE_OPTIONS: '' };
+    const { stdout } = await promisify(execFile)(process.execPath, ['--test'], { cwd, env });
+    expect(stdout).toMatch(/^\S+ pass 2$/m);
+  } finally {
+    await rm(cwd, { recursive: true });
+  }
+});

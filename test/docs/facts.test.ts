@@ -1,0 +1,75 @@
+// Checks the names and values in handwritten pages against the program.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { otherControllers } from '../../apiserver/controllers/controllers.js';
+import { builtInResources } from '../../apiserver/kinds/built-in.js';
+import { defaultSegmentBytes } from '../../store/consensus/log/raft-log.js';
+import { kinds } from '../support/kinds.js';
+import { TestServer } from '../support/running-server.js';
+import { handwrittenPages, readPage, root } from './pages.js';
+
+const matches = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map(([, match = '']) => match);
+
+const mentions = (pattern: RegExp): string[] =>
+  handwrittenPages.flatMap((page) => matches(readPage(page), pattern));
+
+/** Returns the cells of a page's table rows, without code formatting. */
+const rowsOf = (path: string): string[][] =>
+  matches(readPage(path), /^\| (.*) \|$/gm).map((row) =>
+    row.split(' | ').map((cell) => cell.replaceAll('`', '').trim()),
+  );
+
+it('each flag that a page mentions exists', () => {
+  const flagsOfOtherPrograms = ['short'];
+  const known = [...matches(readPage('docs/cli.md'), /--([\w-]+)/g), ...flagsOfOtherPrograms];
+  expect(mentions(/`--([\w-]+)[`= ]/g).filter((flag) => !known.includes(flag))).toEqual([]);
+});
+
+it('each metric that a page mentions exists', () => {
+  const pattern = /`((?:apiserver|etcd|frontdesk)_\w+)`/g;
+  const known = matches(readPage('docs/metrics.md'), pattern);
+  expect(mentions(pattern).filter((metric) => !known.includes(metric))).toEqual([]);
+});
+
+it('each source path that a page mentions exists', () => {
+  const paths = mentions(/`((?:apiserver|store|cli|scripts|schemas|test|docs)\/[\w./-]*)`/g);
+  expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+});
+
+it('the deployment guide lists each controller', () => {
+  const listed = rowsOf('docs/deployment.md').flatMap(([name = '']) => {
+    const [braces = '', variants = ''] = /\{(.*)\}/.exec(name) ?? [];
+    return variants.split(',').map((variant) => name.replace(braces, variant));
+  });
+  expect(listed).toEqual(expect.arrayContaining(otherControllers.map(({ name }) => name)));
+});
+
+it('the storage format lists each key path that differs in a real cluster', () => {
+  const listed = rowsOf('docs/storage-format.md').filter(([, path]) =>
+    /^\/registry\/[^<]+$/.test(path ?? ''),
+  );
+  const actual = builtInResources(kinds)
+    .filter(({ storage }) => storage.path !== storage.kubernetesPath)
+    .map(({ plural, storage }) => [plural, `/registry/${storage.kubernetesPath}`]);
+  expect(listed.sort()).toEqual(actual.sort());
+});
+
+it('the storage format gives the size of a WAL segment', () => {
+  expect(readPage('docs/storage-format.md')).toContain(`of ${defaultSegmentBytes >> 20} MiB`);
+});
+
+it('the monitoring guide lists the checks of each health endpoint', async () => {
+  const rows = rowsOf('docs/monitoring.md').filter(([path = '']) => /^\/\w+z$/.test(path));
+  expect(rows).toHaveLength(3);
+  const server = await TestServer.start();
+  try {
+    for (const [path = '', , checks] of rows) {
+      const { text } = await server.ask(`${path}?verbose`);
+      expect(matches(text, /^\[\+\](\S+) ok$/gm).join(', ')).toBe(checks);
+    }
+  } finally {
+    await server.stop();
+  }
+});

@@ -1,0 +1,20 @@
+import { describe, it } from '@jest/globals';
+import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { blocksOf, handwrittenPages, isCommandBlock } from './pages.js';
+import { pageTimeoutMs, runPage } from './run-page.js';
+
+const commandsOf = (path: string) => blocksOf(path).filter(isCommandBlock);
+const usesEtcd = (path: string) => commandsOf(path).some(({ code }) => code.includes('etcdctl'));
+
+// test/e2e/readme.test.ts runs the README.
+const guides = handwrittenPages.filter(
+  (path) => path !== 'README.md' && commandsOf(path).length > 0,
+);
+
+describe('guides', () => {
+  it.each(guides.filter((path) => !usesEtcd(path)))('%s works as written', runPage, pageTimeoutMs);
+});
+
+describeWithEtcd('guides that use etcd', () => {
+  it.each(guides.filter(usesEtcd))('%s works as written', runPage, pageTimeoutMs);
+});

@@ -1,0 +1,43 @@
+// Reads the pages of the manual. CONTRIBUTING.md describes how code blocks are marked.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The repository root. Tests run from dist/test/docs. */
+export const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+export const readPage = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+export const allPages = [
+  'README.md',
+  'CONTRIBUTING.md',
+  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
+    .map((path) => `docs/${path.replaceAll('\\', '/')}`),
+];
+
+export const handwrittenPages = allPages.filter(
+  (path) => !/^docs\/(cli\.md|metrics\.md|lessons\/)/.test(path),
+);
+
+export interface Block {
+  readonly language: string;
+  /** The text after the language, such as `untested` or `file=pod.yaml`. */
+  readonly marker: string;
+  readonly code: string;
+}
+
+/** Returns the code blocks of a page in order. A hidden `test:` comment counts as a `sh` block. */
+export function blocksOf(path: string): Block[] {
+  const pattern = /^( *)```(\w*) ?(.*)\n([^]*?)^\1```$|^ *<!-- test: ([^]*?) -->/gm;
+  return [...readPage(path).matchAll(pattern)].map(
+    ([, indent = '', language = 'sh', marker = '', code = '', hidden]) => ({
+      language,
+      marker,
+      code: hidden ?? code.replace(new RegExp(`^${indent}`, 'gm'), ''),
+    }),
+  );
+}
+
+export const isCommandBlock = ({ language, marker }: Block): boolean =>
+  (language === 'sh' || language === 'console') && marker !== 'untested';

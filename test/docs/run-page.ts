@@ -1,0 +1,101 @@
+// Runs the commands of a page in one bash session, the way a reader would type them.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
+import { freePorts } from '../support/free-ports.js';
+import { Kubectl } from '../support/kubectl.js';
+import { program } from '../support/program.js';
+import { blocksOf, isCommandBlock, root } from './pages.js';
+
+export const pageTimeoutMs = 240_000;
+
+/** The ports that pages use. Each is replaced by a free port, so that tests can run in parallel. */
+const documentedPorts = [2379, 2380, 2381, 2382, 2383, 6443, 6451, 6452, 6453, 12379, 12380];
+
+/** Removes what differs between runs or kubectl versions: ages, column widths and namespaces. */
+const normalize = (output: string): string =>
+  output
+    .trimEnd()
+    .replace(/\b(\d+m)?\d+s$/gm, 'AGE')
+    .replace(/ from \S+ namespace$/gm, '')
+    .replace(/ {2,}/g, ' ');
+
+/** Creates a temporary directory in which `import 'frontdesk'` resolves to this repository. */
+export async function createProject(): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-docs-'));
+  await mkdir(join(directory, 'node_modules'));
+  await symlink(root, join(directory, 'node_modules/frontdesk'), 'junction');
+  return directory;
+}
+
+async function runScript(script: string, directory: string): Promise<void> {
+  const free = await freePorts(documentedPorts.length);
+  const withFreePorts = (text: string): string =>
+    text.replace(/(?<=127\.0\.0\.1:|port=)\d+/gi, (port) =>
+      String(free[documentedPorts.indexOf(Number(port))] ?? port),
+    );
+  const defaults = `export FRONTDESK_SECURE_PORT=6443 ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380
+    export ETCD_{LISTEN,ADVERTISE}_CLIENT_URLS=http://127.0.0.1:2379`;
+  const functions = await readFile(join(root, 'test/docs/shell.sh'), 'utf8');
+  await writeFile(join(directory, '.script'), withFreePorts(`${functions}${defaults}\n${script}`));
+
+  const shell = spawn('bash', ['.script'], {
+    cwd: directory,
+    // A process group lets the timeout stop the shell together with its servers.
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: {
+      PATH: process.env['PATH'],
+      HOME: directory,
+      TMPDIR: directory,
+      STATE: directory,
+      PROGRAM: program,
+      KUBECTL: (await Kubectl.newest('', directory)).path,
+    },
+  });
+  let output = '';
+  for (const stream of [shell.stdout, shell.stderr])
+    stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  const timer = setTimeout(() => {
+    if (shell.pid !== undefined) process.kill(-shell.pid, 'SIGKILL');
+  }, pageTimeoutMs - 10_000);
+  await once(shell, 'close');
+  clearTimeout(timer);
+  if (shell.exitCode !== 0) throw new Error(`the page's commands failed:\n${output.slice(-4000)}`);
+}
+
+/** Fails if a command of the page fails, or if it prints something else than the page shows. */
+export async function runPage(path: string): Promise<void> {
+  const directory = await createProject();
+  try {
+    await symlink(join(root, 'manifests'), join(directory, 'manifests'));
+    const script: string[] = [];
+    const expected: { command: string; output: string }[] = [];
+    for (const block of blocksOf(path)) {
+      const { language, marker, code } = block;
+      if (marker.startsWith('file=')) await writeFile(join(directory, marker.slice(5)), code);
+      if (!isCommandBlock(block)) continue;
+      if (language === 'sh') {
+        script.push(code);
+        continue;
+      }
+      for (const step of code.split(/^\$ /m).slice(1)) {
+        const [command = '', ...lines] = step.split('\n');
+        // A console block can show an error, so only its output is checked.
+        script.push(`{ ${command}\n} > .output-${expected.length} 2>&1 || true`);
+        expected.push({ command, output: normalize(lines.join('\n')) });
+      }
+    }
+    expect(script).not.toEqual([]);
+    await runScript(script.join('\n'), directory);
+    for (const [index, step] of expected.entries()) {
+      const output = await readFile(join(directory, `.output-${index}`), 'utf8');
+      expect({ ...step, output: normalize(output) }).toEqual(step);
+    }
+  } finally {
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
