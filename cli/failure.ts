@@ -1,4 +1,4 @@
-// What went wrong, in one line: for people, without a stack.
+// Turns an error into one line for the user, without a stack trace, and an exit code.
 import { DataFolderError } from '../store/index.js';
 import { UsageError } from '../apiserver/flags/config.js';
 
@@ -14,12 +14,13 @@ export function describeFailure(error: unknown): Failure {
   return { line: oneLine(systemFailure(error) ?? error.message), code: 1 };
 }
 
-/** Words for what the system refuses most often. */
+/** Describes the most common system errors. */
 function systemFailure(error: Error): string | undefined {
-  const { code, path, address, port } = error as NodeJS.ErrnoException & {
+  // Safe because system errors have these fields and other errors leave them undefined.
+  const { code, path, syscall, address, port } = error as NodeJS.ErrnoException & {
     address?: string;
     port?: number;
-  }; // as: system errors carry these, others leave them undefined
+  };
   const place = `${address ?? ''}:${port ?? ''}`;
   switch (code) {
     case 'EADDRINUSE':
@@ -29,7 +30,9 @@ function systemFailure(error: Error): string | undefined {
     case 'EACCES':
     case 'EPERM':
     case 'EROFS':
-      return path === undefined ? `not allowed to listen on ${place}` : `no permission for ${path}`;
+      if (syscall === 'listen' || syscall === 'bind') return `not allowed to listen on ${place}`;
+      // Without a path, the system's own message is best, because it names the failed call.
+      return path === undefined ? undefined : `no permission for ${path}`;
     case 'ENOENT':
       return path === undefined ? undefined : `${path} does not exist`;
     case 'EISDIR':

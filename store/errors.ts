@@ -68,6 +68,9 @@ const table = {
     'etcdserver: re-configuration failed due to not enough started members',
   ],
   'no-password-user': [2, 'auth: authentication failed, password was given for no password user'],
+  // The log of an earlier version can hold a library call with an argument of the wrong type.
+  'malformed-command': [2, 'etcdserver: request has a field of the wrong type'],
+  'name-too-long': [2, 'auth: user or role name exceeds 32768 bytes'],
   'password-too-long': [2, 'bcrypt: password length exceeds 72 bytes'],
 } as const satisfies Record<string, readonly [number, string]>;
 

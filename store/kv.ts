@@ -205,3 +205,7 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   }
   return unbounded;
 }
+
+/** Reports whether `id` is a signed 64-bit integer, as etcd's lease IDs are. */
+export const isLeaseId = (id: unknown): boolean =>
+  typeof id === 'bigint' && BigInt.asIntN(64, id) === id;

@@ -103,6 +103,7 @@ export class MemberProcess implements MemberLink {
   /** The process stands still; its sockets stay open, and say nothing. */
   pause(): void {
     if (this.#state !== 'runs') return;
+    if (process.platform === 'win32') throw new Error('Windows cannot pause a process');
     this.#child?.kill('SIGSTOP');
     this.#become('paused');
   }
@@ -112,8 +113,8 @@ export class MemberProcess implements MemberLink {
     if (child === undefined) return;
     const ended = once(child, 'exit');
     child.kill('SIGTERM');
-    // A paused one hears nothing else.
-    child.kill('SIGCONT');
+    // A stopped process handles SIGTERM only after SIGCONT, which Windows does not have.
+    if (this.#state === 'paused') child.kill('SIGCONT');
     const killer = setTimeout(() => child.kill('SIGKILL'), stopMaxMs);
     await ended;
     clearTimeout(killer);

@@ -1,5 +1,6 @@
 // AuthAdmin on one member: changes go through the log, reads are answered from the state here once it holds every
 // change acknowledged before. Passwords are hashed and checked here, outside the log.
+import { keyBytesMax } from '../backup/bbolt-format.js';
 import { StoreError } from '../errors.js';
 import type { Clock } from '../clock.js';
 import type { Revision } from '../kv.js';
@@ -187,6 +188,8 @@ export class MemberAuth implements AuthAdmin {
   }
 
   async #change(change: AuthChange, caller: Caller | undefined): Promise<Revision> {
+    if (change.action === 'add-user') checkNameLength(change.user);
+    if (change.action === 'add-role') checkNameLength(change.role);
     const command = { type: 'auth', change, ...(caller && { caller }) } as const;
     return (await this.#parts.propose(command)).revision;
   }
@@ -252,4 +255,9 @@ export class MemberAuth implements AuthAdmin {
       this.#passwordsPending--;
     }
   }
+}
+
+/** A name is a key in snapshot files, so it has the same limit as in etcd. */
+function checkNameLength(name: string): void {
+  if (Buffer.byteLength(name) > keyBytesMax) throw new StoreError('name-too-long');
 }

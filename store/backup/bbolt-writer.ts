@@ -149,10 +149,16 @@ function* add(
 ): Generator<Unnumbered, void, number> {
   const level = (levels[depth] ??= newLevel());
   const bytes = entryBytes(entry);
-  if (level.entries.length > 0 && level.bytes + bytes > pageBytes) {
+  // Every branch needs two children: bbolt asserts it, and with keys as large as a page the tree
+  // would otherwise grow forever. A full branch therefore passes its last child to the next one.
+  const isBranch = depth > 0;
+  if (level.entries.length > (isBranch ? 2 : 0) && level.bytes + bytes > pageBytes) {
+    const carried = isBranch ? level.entries.pop() : undefined;
+    if (carried) level.bytes -= entryBytes(carried);
     const { id, first } = yield* closePage(levels, depth, pageBytes);
     assert(first, 'a full page has rows');
     yield* add(levels, depth + 1, { key: first.key, child: id }, pageBytes);
+    if (carried) yield* add(levels, depth, carried, pageBytes);
   }
   level.entries.push(entry);
   level.bytes += bytes;

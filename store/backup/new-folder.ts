@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { lockDataFolder } from '../data-folder.js';
+import { syncPath } from '../sync-path.js';
 import { BackupRefused } from './damage.js';
 
 /**
@@ -23,10 +24,14 @@ export async function makeWholeFolder<T>(
     unlock();
     syncTree(temporary);
     requireNothing(target);
+    // Windows cannot rename over a directory, even an empty one.
+    if (fs.existsSync(target)) fs.rmdirSync(target);
     fs.renameSync(temporary, target);
-    syncFolder(dirname(target));
+    syncPath(dirname(target));
     return result;
   } catch (error) {
+    // Windows cannot delete the lock file while it is held.
+    unlock();
     fs.rmSync(temporary, { recursive: true, force: true });
     throw error;
   }
@@ -53,14 +58,5 @@ export function syncTree(path: string): void {
   if (fs.statSync(path).isDirectory()) {
     for (const name of fs.readdirSync(path)) syncTree(join(path, name));
   }
-  syncFolder(path);
-}
-
-export function syncFolder(path: string): void {
-  const file = fs.openSync(path, 'r');
-  try {
-    fs.fsyncSync(file);
-  } finally {
-    fs.closeSync(file);
-  }
+  syncPath(path);
 }

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { NodeSnapshot } from '../node.js';
+import { syncPath } from '../sync-path.js';
 import { openFile } from './byte-source.js';
 import { BackupDamaged } from './damage.js';
 import { checkDigest } from './digest.js';
@@ -64,7 +65,7 @@ async function writeWhole(
     await rm(part, { force: true });
     throw error;
   }
-  await syncFolderOf(path);
+  syncPath(dirname(path));
   return { sizeBytes };
 }
 
@@ -80,14 +81,5 @@ async function checkSaved(path: string): Promise<void> {
     await checkDigest(source);
   } finally {
     source.close();
-  }
-}
-
-async function syncFolderOf(path: string): Promise<void> {
-  const folder = await open(dirname(path), 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
   }
 }

@@ -1,9 +1,17 @@
 // A backup of a member's tables in etcd's file format: what Maintenance.Snapshot streams and scheduled snapshots keep.
 // The tables have etcd's rows already; what only etcd itself looks at (its idea of the voters, the format's version) is added.
 import { Buffer } from 'node:buffer';
+import { decodeRole, decodeUser } from '../auth/rows.js';
 import type { NodeSnapshot } from '../node.js';
-import { tableNames, type TableRow, type TablesView } from '../state/tables/tables.js';
+import { isShortenedKey, storedKey } from '../state/tables/stored-key.js';
+import {
+  tableNames,
+  type TableName,
+  type TableRow,
+  type TablesView,
+} from '../state/tables/tables.js';
 import { encodeFile, planFile, type BucketRows, type FilePlan } from './bbolt-writer.js';
+import { keyBytesMax } from './bbolt-format.js';
 import { confStateRow } from '../consensus/conf-state.js';
 import { membershipOf, readMemberRow } from './member-rows.js';
 import { metaKey, revisionOf, storageVersion } from './meta-rows.js';
@@ -55,10 +63,26 @@ function chunksOf(
 }
 
 function bucketsOf(view: TablesView): readonly BucketRows[] {
-  const meta = metaRows(view);
+  const rewritten: Partial<Record<TableName, readonly TableRow[]>> = {
+    meta: metaRows(view),
+    authUsers: withFullNames(view.scan('authUsers'), decodeUser),
+    authRoles: withFullNames(view.scan('authRoles'), decodeRole),
+  };
   return [...tableNames]
     .sort()
-    .map((name) => ({ name, rows: () => (name === 'meta' ? meta : view.scan(name)) }));
+    .map((name) => ({ name, rows: () => rewritten[name] ?? view.scan(name) }));
+}
+
+/** Restores the keys that LMDB shortened, because etcd looks users and roles up by full name. */
+function withFullNames(
+  rows: Iterable<TableRow>,
+  decode: (value: Uint8Array) => { readonly name: string },
+): readonly TableRow[] {
+  return Array.from(rows, ({ key, value }) => {
+    const name = isShortenedKey(key) ? Buffer.from(decode(value).name) : key;
+    // A name that is too long even for bbolt stays shortened, and only frontdesk can look it up.
+    return { key: name.length > keyBytesMax ? storedKey(name) : name, value };
+  }).sort((a, b) => Buffer.compare(a.key, b.key));
 }
 
 function metaRows(view: TablesView): readonly TableRow[] {

@@ -1,8 +1,10 @@
-// The tables' home on disk: `db` is the current file. A snapshot is staged in the folder `incoming` and sealed as
-// `db.snapshot-<index>` (hex), which one rename turns into `db`.
+// Keeps a member's tables on disk. An incoming snapshot is staged in the directory `incoming`, then
+// renamed to `db.snapshot-<hex index>` when it is complete. One more rename makes it the database.
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseFiles } from '../state/tables/database-files.js';
 import { openLmdbTables, type LmdbOptions, type LmdbTables } from '../state/tables/lmdb-tables.js';
+import { syncPath } from '../sync-path.js';
 import type { TablesHome } from './tables-home.js';
 
 const fileName = 'db';
@@ -13,7 +15,6 @@ export function lmdbTablesHome(folder: string, options: LmdbOptions = {}): Table
   let current: LmdbTables | undefined;
   let staged: LmdbTables | undefined;
   const staging = join(folder, stagingName);
-  const path = join(folder, fileName);
   const sealed = (): string | undefined => namesIn(folder).find((name) => sealedPattern.test(name));
   const discard = async (): Promise<void> => {
     await staged?.close();
@@ -33,12 +34,12 @@ export function lmdbTablesHome(folder: string, options: LmdbOptions = {}): Table
       return staged;
     },
     async seal(index) {
-      // Every commit was synced; the names are still to be.
+      // Every commit was flushed, so only the directory entry needs an fsync.
       await staged?.close();
       staged = undefined;
       const name = `db.snapshot-${index.toString(16).padStart(16, '0')}`;
       fs.renameSync(join(staging, fileName), join(folder, name));
-      syncFolder(folder);
+      syncPath(folder);
       fs.rmSync(staging, { recursive: true, force: true });
     },
     sealedIndex() {
@@ -49,10 +50,8 @@ export function lmdbTablesHome(folder: string, options: LmdbOptions = {}): Table
       const name = sealed();
       if (name === undefined) throw new Error('no tables are sealed');
       await current?.retire();
-      fs.renameSync(join(folder, name), path);
-      syncFolder(folder);
-      // The readers of the old file are registered in the old lock file.
-      fs.rmSync(`${path}-lock`, { force: true });
+      const files = new DatabaseFiles(folder, options.files);
+      files.finishReplace(files.replace(join(folder, name)));
       current = await openLmdbTables(folder, options);
       return current;
     },
@@ -61,12 +60,3 @@ export function lmdbTablesHome(folder: string, options: LmdbOptions = {}): Table
 }
 
 const namesIn = (folder: string): string[] => (fs.existsSync(folder) ? fs.readdirSync(folder) : []);
-
-function syncFolder(folder: string): void {
-  const file = fs.openSync(folder, 'r');
-  try {
-    fs.fsyncSync(file);
-  } finally {
-    fs.closeSync(file);
-  }
-}

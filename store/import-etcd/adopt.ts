@@ -9,7 +9,8 @@ import { openFile } from '../backup/byte-source.js';
 import { BackupRefused } from '../backup/damage.js';
 import { membersOfEtcd, type EtcdMember } from './etcd-member.js';
 import type { Filled } from '../backup/fill-tables.js';
-import { syncFolder, syncTree } from '../backup/new-folder.js';
+import { syncTree } from '../backup/new-folder.js';
+import { syncPath } from '../sync-path.js';
 import { fillMemberFolder } from '../backup/restore.js';
 
 export interface Adopted extends Filled, LogIdentity {
@@ -27,7 +28,7 @@ export async function adoptEtcdFolder(dataDir: string): Promise<Adopted | undefi
   if (!fs.existsSync(member) && fs.existsSync(next)) {
     // Cut off between the two renames below: `next` was whole before the first of them.
     fs.renameSync(next, member);
-    syncFolder(dataDir);
+    syncPath(dataDir);
     return undefined;
   }
   const database = join(member, 'snap', 'db');
@@ -50,10 +51,10 @@ export async function adoptEtcdFolder(dataDir: string): Promise<Adopted | undefi
   }
   syncTree(next);
   const keptIn = freeName(join(dataDir, 'member.etcd'));
-  syncFolder(dataDir);
+  syncPath(dataDir);
   fs.renameSync(member, keptIn);
   fs.renameSync(next, member);
-  syncFolder(dataDir);
+  syncPath(dataDir);
   return { ...filled, ...etcd.identity, keptIn };
 }
 

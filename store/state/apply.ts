@@ -1,7 +1,7 @@
 // What each command of the log does to the state. Deterministic: a caller's mistake is an answer, the same on every member.
 // A command may take many turns (steps.ts); until its revision is sealed everybody reads the one before.
 import { StoreError } from '../errors.js';
-import { unbounded, type KeyValue, type Txn } from '../kv.js';
+import { isLeaseId, unbounded, type KeyValue, type Txn } from '../kv.js';
 import { checkCommandAccess } from './command-access.js';
 import {
   NewerCommand,
@@ -76,9 +76,11 @@ function run(
 ): PlainResult {
   switch (command.type) {
     case 'compact':
+      if (typeof command.revision === 'bigint') throw new StoreError('malformed-command');
       state.compaction.schedule(command.revision);
       return { type: 'compact' };
     case 'lease-grant':
+      if (!isLeaseId(command.id)) throw new StoreError('malformed-command');
       return { type: 'lease', lease: state.leases.grant(command.id, command.ttlSeconds) };
     case 'lease-revoke':
       return { type: 'revoked' };

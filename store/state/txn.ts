@@ -102,6 +102,11 @@ function holdsFor(keyspace: Keyspace, compare: Compare, record: KeyRecord): bool
 }
 
 function orderOf(keyspace: Keyspace, compare: Compare, record: KeyRecord): number {
+  const isMalformed =
+    compare.target === 'value'
+      ? !ArrayBuffer.isView(compare.value)
+      : compare.target !== 'lease' && typeof compare.number === 'bigint';
+  if (isMalformed) throw new StoreError('malformed-command');
   switch (compare.target) {
     case 'version':
       return record.version - compare.number;

@@ -47,3 +47,22 @@ it('a store refuses an option that there is not: a folder misspelled would be no
   const mistyped = { datadir: 'data' };
   await expect(startStore(mistyped as StoreOptions)).rejects.toThrow('unknown option: datadir'); // as: JavaScript takes anything
 });
+
+const comparing = (fields: object) =>
+  txnOf([], [{ key: Uint8Array.of(1), result: 'equal', ...fields }]);
+
+it.each([
+  ['id', 'grantLease', [10, 5]],
+  ['id', 'grantLease', [10, 2n ** 63n]],
+  ['ttlSeconds', 'grantLease', [NaN]],
+  ['revision', 'compact', [2n]],
+  ['revision', 'compact', []],
+  ['value', 'txn', [comparing({ target: 'value' })]],
+  ['number', 'txn', [comparing({ target: 'mod', number: 2n })]],
+  ['key', 'range', [{ key: new DataView(new ArrayBuffer(1)) }]],
+])('an invalid %s for %s is rejected before it reaches the log', async (field, method, args) => {
+  const store = await startStore({ listenClientUrls: [] });
+  await expect(store.kv[method](...args)).rejects.toThrow(` for ${field}: expected `);
+  expect((await store.kv.status()).revision).toBe(1);
+  await store.stop();
+});

@@ -5,6 +5,7 @@ import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { syncPath } from '../../sync-path.js';
 
 export interface LogFile {
   readonly sizeBytes: number;
@@ -99,14 +100,6 @@ class NodeFile implements LogFile {
 
 /** The real disk: files in `folder`, which is made (durably) when missing. */
 export function nodeDisk(folder: string, around: Around = (sync) => sync()): LogDisk {
-  const syncPath = (path: string): void => {
-    const fd = fs.openSync(path, 'r');
-    try {
-      fs.fsyncSync(fd);
-    } finally {
-      fs.closeSync(fd);
-    }
-  };
   if (fs.mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined) {
     syncPath(join(folder, '..'));
   }

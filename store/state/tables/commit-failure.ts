@@ -1,5 +1,8 @@
-// What a commit that failed is to whoever runs the member. LMDB calls a disk that took only a part an input/output error.
+import { AddressSpaceError } from './address-space.js';
+
+/** Explains a failed commit. LMDB reports a partial write to a full disk as an I/O error. */
 export function commitFailure(cause: unknown): Error {
+  if (cause instanceof AddressSpaceError) return cause;
   const why = cause instanceof Error ? cause.message : String(cause);
   return new Error(`a commit failed: ${why}. Is the disk full, or broken?`, { cause });
 }

@@ -1,9 +1,11 @@
-// One open LMDB file with named tables in it. Views (read transactions) keep it open until they are closed, also when
-// another file has taken its place and its name meanwhile.
+// One open LMDB file with named tables. Views (read transactions) keep it open until they are
+// closed, even after another file has replaced it.
 import { Buffer } from 'node:buffer';
 import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers';
 import type { Database, RootDatabase, Transaction } from 'lmdb';
+import { requireAddressSpace } from './address-space.js';
+import { storedKey } from './stored-key.js';
 
 type Table = Database<Uint8Array, Uint8Array>;
 
@@ -25,49 +27,56 @@ export interface FileView {
 }
 
 export interface LmdbFileOptions {
-  readonly mapBytesMax: number;
-  /** False: a commit is with the system, which writes it when it likes. */
+  /** If false, a commit skips fsync and leaves the write to the operating system. */
   readonly waitsForDisk: boolean;
 }
 
-/** Loads LMDB; what it gives opens (or creates) files, synchronously. */
+/**
+ * The initial memory map exceeds the file by this much. LMDB doubles the map when it is full, but
+ * keeps the earlier maps until the file is closed, so a very small first map would waste memory.
+ */
+const mapHeadroomBytes = 128 * 2 ** 20;
+
+/** Loads LMDB and returns a function that opens or creates a file synchronously. */
 export async function lmdbOpener(
   tableNames: readonly string[],
-  { mapBytesMax, waitsForDisk }: LmdbFileOptions,
+  { waitsForDisk }: LmdbFileOptions,
 ): Promise<(path: string) => LmdbFile> {
   const { open } = await import('lmdb');
   return (path) => {
     reserveLockFile(`${path}-lock`);
-    // LMDB makes files that everybody may read. An empty one is as good as none to it.
+    // LMDB would create the file world-readable. It treats an empty file as a new database.
     writeFileSync(path, '', { mode: 0o600, flag: 'a' });
+    const mapBytes = Math.ceil(statSync(path).size / 2 ** 20) * 2 ** 20 + mapHeadroomBytes;
+    requireAddressSpace(path, mapBytes);
     const root = open<Uint8Array, Uint8Array>({
       path,
       noSubdir: true,
       encoding: 'binary',
       keyEncoding: 'binary',
       maxDbs: tableNames.length,
-      mapSize: mapBytesMax,
+      mapSize: mapBytes,
       // A commit is one fsync'd transaction: the default would resolve before the flush.
       overlappingSync: false,
       noSync: !waitsForDisk,
       noMemInit: true,
-      // Our batches are whole as they are. Those that lmdb makes of a turn have a promise that nobody is given: when the disk
-      // failed, it ended the process in the place of who can say why.
+      // Automatic batches have an internal promise, whose rejection on a disk error would be
+      // unhandled and end the process before the error could be reported.
       eventTurnBatching: false,
     });
     const binary = { encoding: 'binary', keyEncoding: 'binary' } as const;
     const openTable = (name: string): Table =>
       root.openDB<Uint8Array, Uint8Array>({ name, ...binary });
-    return new LmdbFile(root, new Map(tableNames.map((name) => [name, openTable(name)])));
+    return new LmdbFile(path, root, new Map(tableNames.map((name) => [name, openTable(name)])));
   };
 }
 
-/** Three pages: what LMDB makes it as long as, rounded up. */
+/** The size of LMDB's lock file, rounded up to whole pages. */
 const lockFileBytes = 12_288;
 
 /**
- * LMDB makes its lock file long and writes to it through memory. Where the disk has no room for that, the system ends the
- * process with a bus error and not a word; room that is taken beforehand is there, or this says what is wrong.
+ * LMDB writes its lock file through a sparse memory map, which raises SIGBUS on a full disk.
+ * Allocating the blocks first turns that into an ordinary ENOSPC error.
  */
 function reserveLockFile(path: string): void {
   const isThere = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
@@ -75,25 +84,39 @@ function reserveLockFile(path: string): void {
 }
 
 export class LmdbFile {
+  readonly #path: string;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #tables: ReadonlyMap<string, Table>;
   readonly #views = new Set<Transaction>();
-  /** Of each table that was written to: no key is behind it. */
+  /** An upper bound of the keys of each table that was written to. */
   readonly #lastKeys = new Map<string, Uint8Array>();
+  #sizeBytes: number;
+  #mapBytes = 0;
   #whenViewsClosed: (() => void) | undefined;
 
-  constructor(root: RootDatabase<Uint8Array, Uint8Array>, tables: ReadonlyMap<string, Table>) {
+  constructor(
+    path: string,
+    root: RootDatabase<Uint8Array, Uint8Array>,
+    tables: ReadonlyMap<string, Table>,
+  ) {
     this.#root = root;
     this.#tables = tables;
+    this.#path = path;
+    this.#sizeBytes = statSync(path).size;
   }
 
-  /** Resolves when the tables exist on disk: making them is a write of its own. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /** Resolves when the transaction that creates the tables is on disk. */
   async created(): Promise<void> {
     await this.#root.committed;
+    this.#sizeBytes = statSync(this.#path).size;
   }
 
   get(table: string, key: Uint8Array): Uint8Array | undefined {
-    return this.#table(table).getBinary(key);
+    return this.#table(table).getBinary(storedKey(key));
   }
 
   scan(table: string, start?: Uint8Array): Iterable<FileRow> {
@@ -101,24 +124,37 @@ export class LmdbFile {
   }
 
   async commit(writes: readonly FileWrite[]): Promise<void> {
-    const refused = await this.#commit(writes, true);
-    // Somebody else has written a key behind ours. Nobody may: but no row is lost for it.
-    if (refused.length > 0) await this.#commit(refused, false);
-    this.#root.resetReadTxn(); // later reads must see this commit, also within this turn of the event loop
+    this.#checkMapCanGrow(writes);
+    const rejected = await this.#commit(writes, true);
+    // An append fails only if another process wrote to the file. The rows must not be lost.
+    if (rejected.length > 0) await this.#commit(rejected, false);
+    // Reads in this same event-loop iteration must see the commit.
+    this.#root.resetReadTxn();
+    this.#sizeBytes = statSync(this.#path).size;
+  }
+
+  #checkMapCanGrow(writes: readonly FileWrite[]): void {
+    // The estimate allows for half-empty pages and for the pages that the commit copies.
+    let endBytes = this.#sizeBytes + 2 ** 20;
+    for (const { key, value } of writes) endBytes += 2 * (key.length + (value?.length ?? 0));
+    if (endBytes < this.#mapBytes) return;
+    this.#mapBytes = readStats(this.#root).mapSize;
+    if (endBytes >= this.#mapBytes) requireAddressSpace(this.#path, 2 * endBytes);
   }
 
   /**
-   * A key behind all others of its table is appended: that leaves full pages where an insert leaves half of them free.
-   * Gives the writes that were not appended because theirs was not the last key.
+   * Appends keys that sort after all others of their table, which fills pages completely where an
+   * insert leaves them half empty. Returns the writes whose append LMDB rejected.
    */
   async #commit(writes: readonly FileWrite[], mayAppend: boolean): Promise<readonly FileWrite[]> {
     const results: Promise<boolean>[] = [];
     const appended: FileWrite[] = [];
     const appends: Promise<boolean>[] = [];
-    // batch(): one LMDB transaction whatever else is queued; the B-tree work and the fsync run on lmdb's own thread.
+    // A batch is one LMDB transaction. The B-tree work and the fsync run on LMDB's own thread.
     const committed = this.#root.batch(() => {
       for (const write of writes) {
-        const { table, key, value } = write;
+        const { table, value } = write;
+        const key = storedKey(write.key);
         const database = this.#table(table);
         if (value === undefined) results.push(database.remove(key));
         else if (mayAppend && this.#isLast(table, key)) {
@@ -127,11 +163,11 @@ export class LmdbFile {
         } else results.push(database.put(key, value));
       }
     });
-    const wasAppended = await allOrWhy([committed, ...results], appends);
+    const wasAppended = await awaitCommit([committed, ...results], appends);
     return appended.filter((_, index) => !wasAppended[index]);
   }
 
-  /** Notes the key as the table's last one then. One that has been removed since still counts: that errs on the safe side. */
+  /** Also records the key. A deleted key still counts, which at worst prevents an append. */
   #isLast(table: string, key: Uint8Array): boolean {
     const last = this.#lastKeys.get(table) ?? this.#readLastKey(table);
     const isLast = last === undefined || Buffer.compare(key, last) > 0;
@@ -149,7 +185,7 @@ export class LmdbFile {
     const transaction = this.#root.useReadTransaction();
     this.#views.add(transaction);
     return {
-      get: (table, key) => this.#table(table).get(key, { transaction }),
+      get: (table, key) => this.#table(table).get(storedKey(key), { transaction }),
       scan: (table, start) =>
         this.#table(table).getRange(start ? { start, transaction } : { transaction }),
       close: () => {
@@ -160,13 +196,13 @@ export class LmdbFile {
     };
   }
 
-  /** Writes what is committed to a new file, without the free pages. Not synced. */
+  /** Copies the committed data to a new file without the free pages. Does not fsync it. */
   async copyTo(path: string): Promise<void> {
     await this.#root.backup(path, true);
     chmodSync(path, 0o600);
   }
 
-  /** Bytes of the pages that hold something. */
+  /** Returns the size of the pages that hold data. */
   bytesInUse(): number {
     const { free, pageSize } = readStats(this.#root);
     let pages = headPages + pagesOf(free) + pagesOf(readStats(this.#root));
@@ -190,8 +226,8 @@ export class LmdbFile {
   }
 }
 
-/** Waits for everything: a promise of a failed commit that nobody hears would end the process in another's place. */
-async function allOrWhy(
+/** Awaits every promise of a commit, because an unhandled rejection would end the process. */
+async function awaitCommit(
   writes: readonly Promise<unknown>[],
   appends: readonly Promise<boolean>[],
 ): Promise<readonly boolean[]> {
@@ -200,27 +236,28 @@ async function allOrWhy(
     await Promise.all(writes);
     return await Promise.all(appends);
   } catch (error) {
-    // as: lmdb's error has what the system said as a promise, which is rejected in this turn or the next.
+    // Safe because lmdb attaches the system error as a promise that rejects by the next iteration.
     const { commitError } = error as { readonly commitError?: Promise<never> };
     await Promise.race([commitError, new Promise(setImmediate)]);
     throw error;
   }
 }
 
-// as: lmdb's typings have the options of put() only for putSync().
+// Safe because put() accepts these options, although lmdb declares them only for putSync().
 const append = { append: true } as unknown as number;
 
 const headPages = 2;
 
 interface TreeStats {
   readonly pageSize: number;
+  readonly mapSize: number;
   readonly treeBranchPageCount: number;
   readonly treeLeafPageCount: number;
   readonly overflowPages: number;
 }
 
 function readStats(database: Table): TreeStats & { readonly free: TreeStats } {
-  // as: lmdb's typings say {}; these are the names it gives since 2.0.
+  // Safe because lmdb has returned these fields since 2.0, although it declares `{}`.
   return database.getStats() as TreeStats & { readonly free: TreeStats };
 }
 

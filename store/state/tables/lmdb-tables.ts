@@ -1,8 +1,9 @@
-// The tables on disk: an LMDB file, and how a smaller copy takes its place (defragmentation). Reads go on meanwhile and
-// views stay valid; commits wait. Whenever the process dies, the name `db` stands for a whole file: the old one or the
-// copy, which hold the same rows (etcd lost data here once, etcd-io/etcd#14685).
+// The tables on disk, in one LMDB file. Defragmentation replaces the file with a compacted copy.
+// Reads continue and views stay valid during it, while commits wait. After a crash at any step the
+// database is either the old file or the copy, and both hold the same rows.
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
 import { lmdbOpener, type LmdbFile } from './lmdb-file.js';
 import { checkTablesFile } from './tables-file.js';
 import {
@@ -15,57 +16,26 @@ import {
 } from './tables.js';
 
 export interface LmdbOptions {
-  /** Upper bound of the file's memory map. */
-  readonly mapBytesMax?: number;
-  /** Default true. */
+  /** Whether a commit waits for fsync. Defaults to true. */
   readonly waitsForDisk?: boolean;
   readonly files?: FileSteps;
 }
 
-/** What a file goes through to take another's place, in this order. */
-export interface FileSteps {
-  /** Of a file or a folder. */
-  sync(path: string): void;
-  rename(from: string, to: string): void;
-  remove(path: string): void;
-}
-
-const nodeFileSteps: FileSteps = {
-  sync(path) {
-    const file = fs.openSync(path, 'r');
-    try {
-      fs.fsyncSync(file);
-    } finally {
-      fs.closeSync(file);
-    }
-  },
-  rename: (from, to) => {
-    fs.renameSync(from, to);
-  },
-  remove: (path) => {
-    fs.rmSync(path, { force: true });
-  },
-};
-
-const mapBytesMaxDefault = 64 * 2 ** 30;
-
-/** Opens (or creates) `dir`/db. One process at a time: the caller holds the data directory's lock. */
+/** Opens or creates the database in `dir`. The caller must hold the data directory's lock. */
 export async function openLmdbTables(dir: string, options: LmdbOptions = {}): Promise<LmdbTables> {
   const files = options.files ?? nodeFileSteps;
   if (!fs.existsSync(dir)) fs.mkdirSync(dir, { recursive: true, mode: 0o700 });
-  // A defragmentation that did not get to its end.
+  // An interrupted defragmentation leaves its copy behind.
   files.remove(join(dir, copyName));
   files.remove(join(dir, `${copyName}-lock`));
-  const path = join(dir, fileName);
+  const path = new DatabaseFiles(dir, files).prepare();
   checkTablesFile(path);
-  const { mapBytesMax = mapBytesMaxDefault, waitsForDisk = true } = options;
-  const open = await lmdbOpener(tableNames, { mapBytesMax, waitsForDisk });
+  const open = await lmdbOpener(tableNames, { waitsForDisk: options.waitsForDisk ?? true });
   const file = open(path);
   await file.created();
   return new LmdbTables(dir, file, open, files);
 }
 
-const fileName = 'db';
 const copyName = 'db.defrag';
 
 export class LmdbTables implements Tables {
@@ -73,11 +43,11 @@ export class LmdbTables implements Tables {
   readonly #dir: string;
   readonly #open: (path: string) => LmdbFile;
   readonly #files: FileSteps;
+  readonly #databaseFiles: DatabaseFiles;
   #file: LmdbFile;
-  #fileBytes: number;
-  /** Commits and defragmentations, one after the other. */
+  /** The tail of the queue that serializes commits and defragmentations. */
   #last: Promise<unknown> = Promise.resolve();
-  /** Files that another has replaced, until they are closed. */
+  /** The pending closes of replaced files, which wait for their views. */
   readonly #retired = new Set<Promise<void>>();
   #failure: { readonly cause: unknown } | undefined;
 
@@ -86,7 +56,7 @@ export class LmdbTables implements Tables {
     this.#file = file;
     this.#open = open;
     this.#files = files;
-    this.#fileBytes = this.#readFileBytes();
+    this.#databaseFiles = new DatabaseFiles(dir, files);
   }
 
   get(table: TableName, key: Uint8Array): Uint8Array | undefined {
@@ -98,10 +68,7 @@ export class LmdbTables implements Tables {
   }
 
   commit(writes: readonly TableWrite[]): Promise<void> {
-    return this.#inTurn(async () => {
-      await this.#file.commit(writes);
-      this.#fileBytes = this.#readFileBytes();
-    });
+    return this.#enqueue(() => this.#file.commit(writes));
   }
 
   view(): TablesView {
@@ -109,7 +76,7 @@ export class LmdbTables implements Tables {
   }
 
   fileBytes(): number {
-    return this.#fileBytes;
+    return this.#file.sizeBytes;
   }
 
   bytesInUse(): number {
@@ -117,30 +84,30 @@ export class LmdbTables implements Tables {
   }
 
   defragment(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const copy = join(this.#dir, copyName);
+      let path: string;
       try {
         this.#files.remove(copy);
         await this.#file.copyTo(copy);
         this.#files.sync(copy);
-        this.#files.rename(copy, join(this.#dir, fileName));
+        path = this.#databaseFiles.replace(copy);
       } catch (error) {
-        // The old file stands as it did.
+        // The old file is unchanged and stays in use.
         this.#files.remove(copy);
         throw error;
       }
-      this.#replaceFile();
-      this.#fileBytes = this.#readFileBytes();
+      this.#switchTo(path);
     });
   }
 
   /**
-   * Another file is about to take the name: resolves when no commit or defragmentation is under way; later ones are
-   * refused. Reads go on until close().
+   * Prepares for the file to be replaced by a snapshot. Resolves when no commit or defragmentation
+   * is running, and rejects later ones. Reads continue until `close`.
    */
   retire(): Promise<void> {
-    return this.#inTurn(() => {
-      this.#failure = { cause: new Error('another file has taken their place') };
+    return this.#enqueue(() => {
+      this.#failure = { cause: new Error('a snapshot replaced the database file') };
       return Promise.resolve();
     });
   }
@@ -148,18 +115,21 @@ export class LmdbTables implements Tables {
   async close(): Promise<void> {
     await this.#last.catch(() => undefined);
     await Promise.all([this.#file.close(), ...this.#retired]);
+    this.#databaseFiles.removeSuperseded();
   }
 
-  /** The name stands for another file now: from here on there is no way back to the old one. */
-  #replaceFile(): void {
+  /** The copy is already the database, so a failure here must stop all further commits. */
+  #switchTo(path: string): void {
     try {
-      this.#files.sync(this.#dir);
-      const path = join(this.#dir, fileName);
-      // The old file's readers are registered in the old lock file: the new one needs its own.
-      this.#files.remove(`${path}-lock`);
+      this.#databaseFiles.finishReplace(path);
       const old = this.#file;
       this.#file = this.#open(path);
-      const closing = old.close().finally(() => this.#retired.delete(closing));
+      const closing = old
+        .close()
+        .then(() => void this.#databaseFiles.removeSuperseded())
+        // A file that could not be deleted only takes up space until the next start.
+        .catch(() => undefined)
+        .finally(() => this.#retired.delete(closing));
       this.#retired.add(closing);
     } catch (error) {
       this.#failure = { cause: error };
@@ -167,16 +137,12 @@ export class LmdbTables implements Tables {
     }
   }
 
-  #inTurn<T>(task: () => Promise<T>): Promise<T> {
+  #enqueue<T>(task: () => Promise<T>): Promise<T> {
     const result = this.#last.then(() => {
-      if (this.#failure) throw new Error('the tables lost their file', this.#failure);
+      if (this.#failure) throw new Error('the database file is not writable', this.#failure);
       return task();
     });
     this.#last = result.catch(() => undefined);
     return result;
-  }
-
-  #readFileBytes(): number {
-    return fs.statSync(join(this.#dir, fileName)).size;
   }
 }

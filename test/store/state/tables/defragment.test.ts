@@ -2,7 +2,8 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { openLmdbTables, type FileSteps } from '../../../../store/state/tables/lmdb-tables.js';
+import type { FileSteps } from '../../../../store/state/tables/database-files.js';
+import { openLmdbTables } from '../../../../store/state/tables/lmdb-tables.js';
 import type { Tables } from '../../../../store/state/tables/tables.js';
 
 const key = (i: number): Uint8Array => Buffer.from(`key ${String(i).padStart(6, '0')}`);

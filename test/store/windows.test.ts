@@ -1,0 +1,149 @@
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { describeFailure } from '../../cli/failure.js';
+import { lmdbTablesHome } from '../../store/consensus/lmdb-tables-home.js';
+import { openMember, restoreBackup, saveSnapshot } from '../../store/index.js';
+import { nodeFileSteps } from '../../store/state/tables/database-files.js';
+import { openLmdbTables } from '../../store/state/tables/lmdb-tables.js';
+import type { Tables } from '../../store/state/tables/tables.js';
+import { syncPath } from '../../store/sync-path.js';
+import { all, bytes, put, text } from '../contracts/operations.js';
+import { imitateWindows } from '../support/imitate-windows.js';
+
+const write = (tables: Tables, key: string) =>
+  tables.commit([{ table: 'key', key: bytes(key), value: bytes(key) }]);
+const keysOf = (tables: Pick<Tables, 'scan'>) =>
+  Array.from(tables.scan('key'), ({ key }) => text(key));
+const onFatal = (error: unknown) => {
+  throw error;
+};
+
+(process.platform === 'linux' ? describe : describe.skip)('with Windows file semantics', () => {
+  let dir: string;
+  let undo: () => void;
+  beforeEach(() => {
+    dir = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'frontdesk-windows-')));
+    undo = imitateWindows();
+  });
+  afterEach(() => {
+    undo();
+    fs.rmSync(dir, { recursive: true });
+  });
+
+  it('a member starts, defragments, saves a snapshot and is restored from it', async () => {
+    const file = join(dir, 'snapshot.db');
+    const member = await openMember({ dataDir: join(dir, 'first'), onFatal });
+    await put(member.store, 'a');
+    await member.maintenance.defragment();
+    await put(member.store, 'b');
+    await saveSnapshot(file, await member.maintenance.snapshot());
+    await member.close();
+    fs.mkdirSync(join(dir, 'second'));
+    await restoreBackup({
+      file,
+      dataDir: join(dir, 'second'),
+      name: 'default',
+      initialCluster: [{ name: 'default', peerUrls: ['http://127.0.0.1:2380'] }],
+      clusterToken: 'token',
+      skipHashCheck: false,
+      bumpRevision: 0,
+    });
+    for (const name of ['first', 'second']) {
+      const reopened = await openMember({ dataDir: join(dir, name), onFatal });
+      expect((await reopened.store.range(all)).kvs.map(({ key }) => text(key))).toEqual(['a', 'b']);
+      await reopened.close();
+    }
+  });
+
+  it('defragmentation keeps open views and deletes each old file once it is closed', async () => {
+    const tables = await openLmdbTables(dir);
+    await write(tables, 'a');
+    const view = tables.view();
+    for (const key of ['b', 'c']) {
+      await tables.defragment();
+      await write(tables, key);
+    }
+    expect(keysOf(view)).toEqual(['a']);
+    view.close();
+    await tables.close();
+    expect(fs.readdirSync(dir).sort()).toEqual(['db.generation-2', 'db.generation-2-lock']);
+    const reopened = await openLmdbTables(dir);
+    expect(keysOf(reopened)).toEqual(['a', 'b', 'c']);
+    expect(fs.readdirSync(dir).sort()).toEqual(['db', 'db-lock']);
+    await reopened.close();
+  });
+
+  it("a leader's snapshot replaces tables that are still open", async () => {
+    const home = lmdbTablesHome(dir);
+    let current = await home.open();
+    for (const [index, key] of ['a', 'b', 'c'].entries()) {
+      await write(await home.stage(), key);
+      await home.seal(index + 1);
+      const old = current;
+      current = await home.adopt();
+      await write(current, 'later');
+      await old.close();
+      expect(keysOf(current)).toEqual([key, 'later']);
+    }
+    await current.close();
+    const reopened = await openLmdbTables(dir);
+    expect(keysOf(reopened)).toEqual(['c', 'later']);
+    await reopened.close();
+  });
+
+  it('a crash before any file operation loses no committed row', async () => {
+    const live = join(dir, 'live');
+    const committed: string[] = [];
+    const crashes: { path: string; keys: string[] }[] = [];
+    const files = { ...nodeFileSteps };
+    for (const step of ['sync', 'rename', 'remove'] as const) {
+      files[step] = (from: string, to = '') => {
+        const path = join(dir, `crash-${crashes.length}`);
+        fs.cpSync(live, path, { recursive: true, filter: (name) => !name.endsWith('-lock') });
+        crashes.push({ path, keys: [...committed] });
+        nodeFileSteps[step](from, to);
+      };
+    }
+    const tables = await openLmdbTables(live, { files });
+    const view = tables.view();
+    for (const key of ['a', 'b']) {
+      await tables.defragment();
+      await write(tables, key);
+      committed.push(key);
+    }
+    view.close();
+    await tables.close();
+    await (await openLmdbTables(live, { files })).close();
+    expect(crashes.length).toBeGreaterThan(15);
+    for (const { path, keys } of crashes) {
+      const recovered = await openLmdbTables(path);
+      expect(keysOf(recovered)).toEqual(keys);
+      await recovered.close();
+    }
+  });
+
+  it.each([
+    ['a directory', 'EIO', '.'],
+    ['a file', 'EIO', 'file'],
+    ['a file', 'EPERM', 'file'],
+  ])('syncPath of %s reports %s', (_, code, name) => {
+    fs.writeFileSync(join(dir, 'file'), '');
+    fs.fsyncSync = () => {
+      throw Object.assign(new Error(code), { code });
+    };
+    expect(() => {
+      syncPath(join(dir, name));
+    }).toThrow(code);
+  });
+});
+
+it('describeFailure mentions a port only for an error of listen', () => {
+  const lineOf = (fields: object) =>
+    describeFailure(Object.assign(new Error('EPERM: operation not permitted, fsync'), fields)).line;
+  expect(lineOf({ code: 'EPERM', syscall: 'fsync' })).toBe('EPERM: operation not permitted, fsync');
+  expect(lineOf({ code: 'EACCES', syscall: 'listen', address: '127.0.0.1', port: 443 })).toBe(
+    'not allowed to listen on 127.0.0.1:443',
+  );
+});
