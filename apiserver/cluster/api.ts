@@ -59,6 +59,10 @@ export function createApi(
   const caches = new WatchCaches(store, layout, clock, trace);
   if (store.standsStill !== true)
     caches.follow((revision) => {
+      if (revision < timeline.revision) {
+        const revisions = { from: String(timeline.revision), to: String(revision) };
+        ground.log('etcd revision went back', revisions);
+      }
       timeline.reached(revision);
     });
   const validator = new Validator(types);

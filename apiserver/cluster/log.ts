@@ -20,6 +20,7 @@ export const logMessages = {
   'certificates were not renewed': 'error',
   'kubeconfig not written': 'error',
   'etcd cannot be reached yet': 'warn',
+  'etcd revision went back': 'warn',
   'etcd port was not opened again': 'error',
   'issuer cannot be reached': 'warn',
   'request of an etcd client failed': 'error',

@@ -30,8 +30,20 @@ export class Timeline {
     this.#clock = clock;
   }
 
+  /** The last revision that the store reached. */
+  get revision(): number {
+    return this.#moments.at(-1)?.revision ?? 0;
+  }
+
+  /** After a restore, later revisions are issued again for other changes. */
+  #forgetAfter(revision: number): void {
+    this.#moments = this.#moments.filter((moment) => moment.revision <= revision);
+    for (const known of this.#authors.keys()) if (known > revision) this.#authors.delete(known);
+  }
+
   /** The store has come to this revision. */
   reached(revision: number): void {
+    if (revision < this.revision) this.#forgetAfter(revision);
     const last = this.#moments.at(-1);
     const second = Math.floor(this.#clock.now() / 1000);
     // A clock that was set back does not undo what was.

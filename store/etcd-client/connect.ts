@@ -16,6 +16,11 @@ export interface EtcdClientOptions {
   readonly endpoints: readonly string[];
   readonly tls?: EtcdClientTls;
   readonly user?: EtcdUser;
+  /**
+   * The prefix of the keys that the client uses. A user whose permissions are limited to a prefix
+   * needs it for `status` and for watch progress.
+   */
+  readonly prefix?: string;
   readonly clock?: Clock;
   /** Ends the wait for the first answer. */
   readonly signal?: AbortSignal;
@@ -44,7 +49,7 @@ export async function connectEtcd(options: EtcdClientOptions): Promise<KeyValueS
     unreachableMaxMs: options.unreachableMaxMs ?? 2_500,
   };
   const caller = new Caller(endpoints, token, clock, limits, closed);
-  const store = new EtcdStore(caller, clock);
+  const store = new EtcdStore(caller, clock, options.prefix);
   const start = clock.monotonic();
   for (;;) {
     try {

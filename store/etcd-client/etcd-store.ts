@@ -1,5 +1,5 @@
-// EtcdStore: a real etcd cluster (3.4 to 3.6), or any server that speaks its API, as a KeyValueStore. Which endpoint is
-// asked, and what is asked again, is caller.ts's; how watches survive is watches.ts's.
+// A KeyValueStore over an etcd cluster (3.4 to 3.6) or another server with its API. Endpoint choice
+// and retries are in caller.ts, and watch resumption is in watches.ts.
 import type { Clock } from '../clock.js';
 import { StoreError } from '../errors.js';
 import type {
@@ -19,6 +19,7 @@ import type {
 import { methodType } from '../etcd/codec.js';
 import type { HeaderOnly, StatusResponse } from '../etcd/messages.js';
 import { rangeResult, revisionOf, txnResult } from './answers.js';
+import type { Answer } from './ask.js';
 import type { Caller } from './caller.js';
 import { CompactRevision } from './compact-revision.js';
 import type { Endpoint } from './endpoint.js';
@@ -37,18 +38,28 @@ const methods = {
 const statusMaxMs = 3_000;
 const firstKey = Uint8Array.of(0);
 
+type MemberStatus = HeaderOnly &
+  Pick<StatusResponse, 'dbSize' | 'dbSizeInUse' | 'dbSizeQuota' | 'errors'> & {
+    readonly hasLeader: boolean;
+  };
+
 export class EtcdStore implements KeyValueStore {
   readonly #caller: Caller;
   readonly #watches: Watches;
+  /** A key that the user may read. It need not exist. */
+  readonly #probeKey: Uint8Array;
   readonly #compactRevision = new CompactRevision();
 
-  constructor(caller: Caller, clock: Clock) {
+  constructor(caller: Caller, clock: Clock, prefix?: string) {
     this.#caller = caller;
-    this.#watches = new Watches(caller, clock);
+    this.#watches = new Watches(caller, clock, prefix);
+    this.#probeKey = prefix === undefined ? firstKey : Buffer.from(prefix);
   }
 
   async range(query: RangeQuery): Promise<RangeResult> {
+    const { seen } = this.#watches;
     const answer = await this.#caller.call(methods.range, rangeRequest(query), 'reads');
+    if (query.linearizable !== false) this.#watches.checkLinearizable(revisionOf(answer), seen);
     return rangeResult(answer, this.#noted(answer));
   }
 
@@ -79,7 +90,7 @@ export class EtcdStore implements KeyValueStore {
 
   async keepLeaseAlive(id: bigint): Promise<Lease> {
     const { TTL } = await this.#caller.call(methods.keepAlive, { ID: id }, 'reads');
-    // etcd's way to say that there is no such lease.
+    // etcd reports a missing lease as a TTL of zero.
     if (TTL <= 0) throw new StoreError('lease-not-found');
     return { id, ttlSeconds: TTL, grantedTtlSeconds: TTL };
   }
@@ -89,16 +100,16 @@ export class EtcdStore implements KeyValueStore {
     return this.#noted(await this.#caller.call(methods.revoke, { ID: id }, 'writes'));
   }
 
-  /** Of the first endpoint that has a leader, since one that is cut off must not speak for the cluster. */
+  /** Prefers an endpoint that has a leader, because a partitioned member's status is stale. */
   async status(): Promise<StoreStatus> {
     const { endpoints } = this.#caller;
-    let leaderless: { endpoint: Endpoint; answer: StatusResponse } | undefined;
+    let leaderless: { endpoint: Endpoint; answer: MemberStatus } | undefined;
     let failure: StoreError | undefined;
     for (let tries = endpoints.all.length; tries > 0; tries--) {
       const endpoint = endpoints.current;
-      const answer = await this.#caller.callAt(endpoint, methods.status, {}, statusMaxMs);
+      const answer = await this.#statusAt(endpoint);
       if ('response' in answer) {
-        if (answer.response.leader !== 0n) return this.#statusOf(endpoint, answer.response);
+        if (answer.response.hasLeader) return this.#statusOf(endpoint, answer.response);
         leaderless ??= { endpoint, answer: answer.response };
       } else failure = answer.failure.error;
       endpoints.leave(endpoint);
@@ -113,7 +124,21 @@ export class EtcdStore implements KeyValueStore {
     return Promise.resolve();
   }
 
-  async #statusOf(endpoint: Endpoint, answer: StatusResponse): Promise<StoreStatus> {
+  /** Some etcd versions allow Maintenance/Status to root only. Other users get what reads show. */
+  async #statusAt(endpoint: Endpoint): Promise<Answer<MemberStatus>> {
+    const status = await this.#caller.callAt(endpoint, methods.status, {}, statusMaxMs);
+    if ('response' in status)
+      return { response: { ...status.response, hasLeader: status.response.leader !== 0n } };
+    if (status.failure.error.code !== 'permission-denied') return status;
+    const request = { key: this.#probeKey, count_only: true };
+    const read = await this.#caller.callAt(endpoint, methods.range, request, statusMaxMs);
+    if ('failure' in read) return read;
+    // A linearizable read succeeds only if the member has a leader.
+    const unknown = { dbSize: 0, dbSizeInUse: 0, dbSizeQuota: 0, errors: [] };
+    return { response: { ...read.response, ...unknown, hasLeader: true } };
+  }
+
+  async #statusOf(endpoint: Endpoint, answer: MemberStatus): Promise<StoreStatus> {
     const revision = this.#noted(answer);
     return {
       revision,
@@ -122,18 +147,18 @@ export class EtcdStore implements KeyValueStore {
       ),
       sizeBytes: answer.dbSize,
       inUseBytes: answer.dbSizeInUse,
-      // Told from 3.6 on.
+      // etcd reports the quota from 3.6 on.
       quotaBytes: answer.dbSizeQuota,
-      hasLeader: answer.leader !== 0n,
-      // Nobody leads here: the store is elsewhere.
+      hasLeader: answer.hasLeader,
+      // This process is a client, not a member.
       isLeader: false,
       alarms: alarmsOf(answer.errors),
     };
   }
 
-  /** Asked of this member alone, so that it works without a leader. */
+  /** Uses a serializable read, so that it works without a leader. */
   async #isKept(endpoint: Endpoint, revision: Revision): Promise<boolean> {
-    const request = { key: firstKey, revision, serializable: true, count_only: true };
+    const request = { key: this.#probeKey, revision, serializable: true, count_only: true };
     const answer = await this.#caller.callAt(endpoint, methods.range, request, statusMaxMs);
     if ('response' in answer) return true;
     const { error } = answer.failure;
@@ -148,7 +173,7 @@ export class EtcdStore implements KeyValueStore {
   }
 }
 
-/** `memberID:1 alarm:NOSPACE ` */
+/** Parses status errors such as `memberID:1 alarm:NOSPACE`. */
 function alarmsOf(errors: readonly string[]): readonly AlarmType[] {
   const has = (name: string): boolean => errors.some((error) => error.includes(`alarm:${name}`));
   return [

@@ -1,8 +1,13 @@
-// RemoteWatch: one watch of the consumer's, whatever becomes of the streams that carry it. It knows the next revision it
-// wants, so it can go on anywhere without a gap or a repeat. Nobody is told of progress that its own stream has not shown.
+// One consumer's watch, which outlives the gRPC streams that carry it. It tracks the next revision
+// to deliver, so it resumes on any endpoint without a gap or a duplicate.
+//
+// A watch resumes one revision early, at the last revision that it delivered, for two reasons:
+//   - A compaction at exactly the next revision drops a delete at that revision without any error
+//     (etcd-io/etcd#18089). Starting earlier makes etcd report the compaction.
+//   - If the repeated revision has other events, etcd was restored and its history has diverged.
 import { setMaxListeners } from 'node:events';
 import { StoreError } from '../errors.js';
-import type { Revision, WatchBatch, WatchEvent, WatchQuery } from '../kv.js';
+import type { KeyRange, Revision, WatchBatch, WatchEvent, WatchQuery } from '../kv.js';
 import { enums, type Event, type WatchCreateRequest } from '../etcd/messages.js';
 import { watchEvent } from './answers.js';
 import { BatchQueue } from './batch-queue.js';
@@ -11,18 +16,23 @@ import { rangeEndOf } from './requests.js';
 import { RevisionSplitter } from './revision-splitter.js';
 
 export interface WatchOwner {
-  /** Its server-side half is not needed (any more, or for now). */
+  /** The range to watch so that other keys' events show progress. */
+  readonly coverage: KeyRange;
+  /** Called when etcd denies `denied`. Returns true if a narrower coverage is worth a retry. */
+  narrowCoverage(denied: KeyRange): boolean;
+  /** Cancels the server-side watch, permanently or until `resume`. */
   release(watch: RemoteWatch): void;
-  /** It wants to go on from `next`; `wasRefused`: the server has just ended it, for no lasting reason. */
+  /** Recreates the server-side watch. `wasRefused` means that the server has just canceled it. */
   resume(watch: RemoteWatch, wasRefused: boolean): void;
-  /** Its place is known; `revision`: the store's then. */
+  /** Called when the server has created the watch, with the server's current revision. */
   created(watch: RemoteWatch, revision: Revision): void;
+  /** Called when etcd's history differs from what the watch has delivered. */
+  diverged(): void;
 }
 
-/** Beyond these the server-side half is given up until the consumer has caught up. */
+/** Above these limits, the server-side watch is canceled until the consumer has caught up. */
 const queueBytesMax = 8 * 2 ** 20;
 const queueCountMax = 1_000;
-const everything = Uint8Array.of(0);
 
 export class RemoteWatch {
   readonly query: WatchQuery;
@@ -30,25 +40,34 @@ export class RemoteWatch {
   readonly #queue = new BatchQueue();
   readonly #splitter = new RevisionSplitter();
   readonly #signal: AbortSignal;
-  /** The first revision not delivered; 0: whatever comes after the server has heard of the watch. */
+  /** The first revision not yet delivered. 0 means from when the server creates the watch. */
   #next: Revision;
   #clusterId: bigint | undefined;
   #isOver = false;
   #isParked = false;
-  /** Its server-side half sees more than was asked for. */
-  #isCovering = false;
+  /** The range of the server-side watch, if it is wider than the query. */
+  #covered: KeyRange | undefined;
+  /** What was delivered for the revision before `#next`, if anything was. */
+  #last: WatchBatch | undefined;
+  /** What the server must repeat first after a resumption. */
+  #expected: WatchBatch | undefined;
 
   constructor(query: WatchQuery, signal: AbortSignal, owner: WatchOwner) {
     this.query = query;
     this.#signal = signal;
     this.#owner = owner;
     this.#next = query.startRevision ?? 0;
-    setMaxListeners(0, signal); // many watches may share one signal
+    setMaxListeners(0, signal); // Many watches may share one signal.
     signal.addEventListener('abort', this.#abort);
   }
 
   get next(): Revision {
     return this.#next;
+  }
+
+  /** The last revision that etcd has reported to this watch, or 0. */
+  get delivered(): Revision {
+    return this.#last?.revision ?? 0;
   }
 
   get isOver(): boolean {
@@ -60,23 +79,27 @@ export class RemoteWatch {
   }
 
   /**
-   * How the server is asked. Where its answers about progress cannot be trusted, a watch that wants progress sees every
-   * key: each revision then has an event, and one watch's events come in order.
+   * Builds the create request. If the server's progress responses are unreliable, a watch that
+   * needs progress covers more keys than its query and takes its progress from their events.
    */
   request(answersProgress: boolean): WatchCreateRequest {
     const { query } = this;
     const end = rangeEndOf(query);
-    this.#isCovering = this.wantsProgress && !answersProgress;
+    const { coverage } = this.#owner;
+    const isCovering = this.wantsProgress && !answersProgress && contains(coverage, query);
+    this.#covered = isCovering ? coverage : undefined;
+    this.#expected = this.#last;
+    const isResumed = this.#clusterId !== undefined && this.#next > 1;
     const filters: number[] = [];
     if (query.noPut === true) filters.push(enums.FilterType.NOPUT);
     if (query.noDelete === true) filters.push(enums.FilterType.NODELETE);
     return {
-      key: this.#isCovering ? everything : query.key,
-      // An etcd refuses a range that ends before it begins; ours just has no events, but it has progress.
-      range_end: this.#isCovering ? everything : isInverted(query) ? new Uint8Array(0) : end,
-      start_revision: this.#next,
+      key: isCovering ? coverage.key : query.key,
+      // etcd rejects an inverted range. The store's contract gives it progress but no events.
+      range_end: isCovering ? rangeEndOf(coverage) : isInverted(query) ? new Uint8Array(0) : end,
+      start_revision: isResumed ? this.#next - 1 : this.#next,
       progress_notify: true,
-      filters: this.#isCovering ? [] : filters,
+      filters: isCovering ? [] : filters,
       prev_kv: query.prevKv ?? false,
       watch_id: 0n,
       fragment: true,
@@ -97,35 +120,46 @@ export class RemoteWatch {
     const known = events.map(watchEvent).filter((event) => event !== undefined);
     let passed = 0;
     for (const batch of this.#splitter.add(known, goesOn)) {
+      const wanted = this.#wanted(batch);
+      if (!this.#continuesHistory(wanted)) return;
       if (batch.revision < this.#next) continue;
       this.#next = batch.revision + 1;
-      const wanted = this.#wanted(batch);
+      this.#last = wanted;
       if (wanted.events.length > 0) this.#queue.push(wanted);
       else passed = batch.revision;
     }
-    if (passed + 1 === this.#next) this.#tell(passed);
+    if (passed + 1 === this.#next) this.#reportProgress(passed);
     if (this.#queue.count <= queueCountMax && this.#queue.sizeBytes <= queueBytesMax) return;
     this.#isParked = true;
     this.#owner.release(this);
   }
 
-  /** The server says that every event up to `revision` has been sent. */
+  /** Called when the server reports that every event up to `revision` has been sent. */
   mark(revision: Revision): void {
     if (this.#next === 0 || revision < this.#next) return;
+    const batch = { revision, events: [] };
+    if (!this.#continuesHistory(batch)) return;
     this.#next = revision + 1;
-    this.#tell(revision);
+    this.#last = batch;
+    this.#reportProgress(revision);
   }
 
-  /** The server ended it; `compactRevision` > 0: since what comes next is forgotten. */
+  /** Called when the server cancels the watch. A compaction sets `compactRevision`. */
   canceled(compactRevision: Revision, reason: string): void {
     const code = codeOfText(reason);
     if (compactRevision > 0) this.fail(new StoreError('compacted', { compactRevision }));
+    else if (
+      code === 'permission-denied' &&
+      this.#covered &&
+      this.#owner.narrowCoverage(this.#covered)
+    )
+      this.#owner.resume(this, false);
     else if (code === 'compacted' || code === 'permission-denied' || code === 'user-empty') {
       this.fail(new StoreError(code, { cause: new Error(reason) }));
     } else this.#owner.resume(this, true);
   }
 
-  /** The stream that carried it is gone, or it left it. */
+  /** Called when the watch leaves its stream, or the stream fails. */
   detached(): void {
     this.#splitter.reset();
   }
@@ -140,7 +174,7 @@ export class RemoteWatch {
         if (this.#signal.aborted) return;
         const batch = await this.#queue.take();
         if (batch === undefined) return;
-        this.#goOn();
+        this.#unpark();
         yield batch;
       }
     } finally {
@@ -148,8 +182,19 @@ export class RemoteWatch {
     }
   }
 
-  /** The consumer has caught up. */
-  #goOn(): void {
+  /** Compares the first batch after a resumption with what was delivered before it. */
+  #continuesHistory(batch: WatchBatch): boolean {
+    const expected = this.#expected;
+    if (expected === undefined) return true;
+    this.#expected = undefined;
+    const repeated = batch.revision === expected.revision ? batch.events : [];
+    if (isRepeatOf(expected.events, repeated)) return true;
+    this.#owner.diverged();
+    return false;
+  }
+
+  /** Resumes a parked watch once the consumer has caught up. */
+  #unpark(): void {
     if (!this.#isParked || this.#queue.count > 0 || this.#isOver) return;
     this.#isParked = false;
     this.#owner.resume(this, false);
@@ -167,13 +212,13 @@ export class RemoteWatch {
     this.#owner.release(this);
   }
 
-  #tell(revision: Revision): void {
+  #reportProgress(revision: Revision): void {
     if (this.wantsProgress && revision > 0) this.#queue.push({ revision, events: [] });
   }
 
   #wanted(batch: WatchBatch): WatchBatch {
     const { query } = this;
-    if (!this.#isCovering && !isInverted(query)) return batch;
+    if (!this.#covered && !isInverted(query)) return batch;
     return { ...batch, events: batch.events.filter((event) => matches(query, event)) };
   }
 }
@@ -182,6 +227,28 @@ const isInverted = ({ key, end }: WatchQuery): boolean =>
   end !== undefined && end.length > 0 && !isUnbounded(end) && Buffer.compare(end, key) <= 0;
 
 const isUnbounded = (end: Uint8Array): boolean => end.length === 1 && end[0] === 0;
+
+function contains(outer: KeyRange, { key, end }: KeyRange): boolean {
+  if (outer.end === undefined || isUnbounded(outer.end)) return true;
+  const last = end === undefined || end.length === 0 ? key : end;
+  if (isUnbounded(last)) return false;
+  return Buffer.compare(key, outer.key) >= 0 && Buffer.compare(last, outer.end) <= 0;
+}
+
+/** A compaction at a revision can drop its deletes, so only the puts must match. */
+function isRepeatOf(delivered: readonly WatchEvent[], repeated: readonly WatchEvent[]): boolean {
+  if (delivered.length === 0) return repeated.length === 0;
+  const puts = (events: readonly WatchEvent[]) => events.filter(({ type }) => type === 'put');
+  const [before, after] = [puts(delivered), puts(repeated)];
+  return (
+    before.length === after.length &&
+    before.every(({ kv }, index) => {
+      const other = after[index]?.kv;
+      if (other === undefined || Buffer.compare(kv.key, other.key) !== 0) return false;
+      return Buffer.compare(kv.value, other.value) === 0;
+    })
+  );
+}
 
 function matches({ key, end, noPut, noDelete }: WatchQuery, { type, kv }: WatchEvent): boolean {
   if (type === 'put' ? noPut : noDelete) return false;

@@ -57,6 +57,12 @@ export class WatchStream {
     return this.#watches().length === 0;
   }
 
+  /** Reports whether a watch is behind `revision` and can advance only through an event. */
+  needsEvent(revision: Revision): boolean {
+    if (!this.isProgress || this.#answersProgress) return false;
+    return [...this.#byId.values()].some((watch) => watch.next <= revision);
+  }
+
   get hasRoom(): boolean {
     const count = this.#waiting.length + this.#creating.length + this.#byId.size;
     return !this.#isOver && !this.#isStale && this.#unanswered === 0 && count < watchesMax;
@@ -128,7 +134,12 @@ export class WatchStream {
       return undefined;
     }
     const answer = await this.#caller.callAt(this.endpoint, statusMethod, {}, statusMaxMs);
-    if ('failure' in answer) return answer.failure;
+    if ('failure' in answer) {
+      if (answer.failure.error.code !== 'permission-denied') return answer.failure;
+      // Only 3.5.28 and later restrict the status to root, and their progress is reliable.
+      this.#answersProgress = true;
+      return undefined;
+    }
     this.#answersProgress = answersProgress(answer.response.version);
     return undefined;
   }

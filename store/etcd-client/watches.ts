@@ -1,15 +1,28 @@
-// Watches: all watches of a client and the streams they are carried by. A stream that breaks leaves its watches to the
-// next one, at another endpoint if need be; a watch ends only when its consumer, the store's history or its rights end.
+// All watches of a client and the streams that carry them. When a stream fails, its watches resume
+// on a new one, at another endpoint if necessary. A watch ends only when its consumer stops, its
+// permission is denied, or its history is lost to a compaction or a restore.
 import type { Clock } from '../clock.js';
 import { StoreError } from '../errors.js';
-import type { Revision, WatchBatch, WatchQuery } from '../kv.js';
+import { methodType } from '../etcd/codec.js';
+import {
+  prefixEnd,
+  unbounded,
+  type KeyRange,
+  type Revision,
+  type WatchBatch,
+  type WatchQuery,
+} from '../kv.js';
+import { revisionOf } from './answers.js';
 import type { Caller } from './caller.js';
 import type { Failure } from './failure.js';
 import { RemoteWatch, type WatchOwner } from './remote-watch.js';
 import { isTokenRefused, WatchStream, type StreamOwner } from './watch-stream.js';
 
+const rangeMethod = methodType('etcdserverpb.KV/Range');
+const putMethod = methodType('etcdserverpb.KV/Put');
+const allKeys: KeyRange = { key: unbounded, end: unbounded };
 const retryMs = { min: 50, max: 1_000 };
-/** Events mostly come by themselves before anybody has to ask. */
+/** Events usually arrive within this time, which makes a progress request unnecessary. */
 const askAfterMs = 5;
 const askAgainMs = 100;
 
@@ -18,17 +31,22 @@ export class Watches implements WatchOwner, StreamOwner {
   readonly #clock: Clock;
   readonly #streams = new Set<WatchStream>();
   readonly #all = new Set<RemoteWatch>();
-  /** Watches that begin "now" and that the server has not heard of yet. */
+  /** Watches without a start revision that the server has not created yet. */
   readonly #beginning = new Map<RemoteWatch, () => void>();
   #begun: Promise<unknown> | undefined;
-  #homeless = new Set<RemoteWatch>();
+  #unassigned = new Set<RemoteWatch>();
   #failures = 0;
   #cancelRetry: (() => void) | undefined;
-  /** The store is known to be at least here. */
+  /** The highest revision that etcd has reported. */
   #seen: Revision = 0;
   #cancelAsk: (() => void) | undefined;
+  readonly #prefix: string | undefined;
+  #coverage = allKeys;
+  /** The revision that the last write of the progress key reached, or Infinity during a write. */
+  #progressWrittenAt: Revision = 0;
 
-  constructor(caller: Caller, clock: Clock) {
+  constructor(caller: Caller, clock: Clock, prefix?: string) {
+    this.#prefix = prefix;
     this.#caller = caller;
     this.#clock = clock;
   }
@@ -36,7 +54,7 @@ export class Watches implements WatchOwner, StreamOwner {
   open(query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchBatch> {
     const watch = new RemoteWatch(query, signal, this);
     if (this.#caller.closed.aborted) watch.fail(new StoreError('stopped'));
-    // Some versions take it as the beginning of history.
+    // Some etcd versions would treat a negative revision as the start of history.
     else if (watch.next < 0) watch.fail(new StoreError('compacted'));
     else if (!signal.aborted) {
       this.#all.add(watch);
@@ -46,12 +64,22 @@ export class Watches implements WatchOwner, StreamOwner {
     return watch.batches();
   }
 
-  /** Resolves when every watch opened so far will see what is written from then on; undefined: they do. */
+  /** Resolves when every open watch will see later writes. Undefined if they already will. */
   get begun(): Promise<unknown> | undefined {
     return this.#begun;
   }
 
-  /** An answer has shown this revision: watches that want progress should get there. */
+  get seen(): Revision {
+    return this.#seen;
+  }
+
+  /** Checks a linearizable response against `seen` as it was before the request was sent. */
+  checkLinearizable(revision: Revision, seenBefore: Revision): void {
+    // If `seen` has dropped since, another response has already revealed the restore.
+    if (revision < seenBefore && seenBefore <= this.#seen) this.diverged();
+  }
+
+  /** Records a response's revision, which watches that need progress must then reach. */
   noteRevision(revision: Revision): void {
     if (revision <= this.#seen) return;
     this.#seen = revision;
@@ -59,14 +87,35 @@ export class Watches implements WatchOwner, StreamOwner {
   }
 
   created(watch: RemoteWatch, revision: Revision): void {
+    const known = Math.max(this.#seen, watch.delivered);
     this.#failures = 0;
     this.#hasBegun(watch);
     this.#seen = Math.max(this.#seen, revision);
     if (watch.wantsProgress && watch.next <= this.#seen) this.#askSoon(askAfterMs);
+    if (revision < known) void this.#checkForRestore(watch, known);
+  }
+
+  /** Ends all watches as compacted, which makes their consumers read the current state again. */
+  diverged(): void {
+    this.#seen = 0;
+    this.#progressWrittenAt = 0;
+    const cause = new Error('etcd was restored from a snapshot');
+    for (const watch of [...this.#all]) watch.fail(new StoreError('compacted', { cause }));
+  }
+
+  get coverage(): KeyRange {
+    return this.#coverage;
+  }
+
+  narrowCoverage(denied: KeyRange): boolean {
+    if (denied !== allKeys || this.#prefix === undefined) return false;
+    const key = Buffer.from(this.#prefix);
+    this.#coverage = { key, end: prefixEnd(key) };
+    return true;
   }
 
   release(watch: RemoteWatch): void {
-    this.#homeless.delete(watch);
+    this.#unassigned.delete(watch);
     if (watch.isOver) {
       this.#all.delete(watch);
       this.#hasBegun(watch);
@@ -79,10 +128,10 @@ export class Watches implements WatchOwner, StreamOwner {
   }
 
   resume(watch: RemoteWatch, wasRefused: boolean): void {
-    // Not at once: it may be refused again.
+    // The retry backs off, because the server may cancel the watch again.
     if (wasRefused) this.#failures += 1;
     this.#hasBegun(watch);
-    this.#homeless.add(watch);
+    this.#unassigned.add(watch);
     this.#retrySoon();
   }
 
@@ -97,9 +146,9 @@ export class Watches implements WatchOwner, StreamOwner {
     this.#caller.endpoints.leave(stream.endpoint);
     this.#failures += 1;
     for (const watch of watches) {
-      // Whoever waits for it to begin must not wait for an etcd that is away.
+      // Writes that wait for the watch to start must not block on an unreachable etcd.
       this.#hasBegun(watch);
-      this.#homeless.add(watch);
+      this.#unassigned.add(watch);
     }
     if (watches.length > 0) this.#retrySoon();
   }
@@ -110,6 +159,33 @@ export class Watches implements WatchOwner, StreamOwner {
     for (const watch of [...this.#all]) watch.fail(new StoreError('stopped'));
     for (const stream of this.#streams) stream.close();
     this.#streams.clear();
+  }
+
+  /** A member behind `known` may only be lagging. A linearizable read tells for certain. */
+  async #checkForRestore(watch: RemoteWatch, known: Revision): Promise<void> {
+    const request = { key: watch.query.key, count_only: true };
+    const response = await this.#caller.call(rangeMethod, request, 'reads').catch(() => undefined);
+    if (!this.#all.has(watch)) return;
+    if (response === undefined) {
+      await this.#caller.pause(retryMs.max);
+      void this.#checkForRestore(watch, known);
+    } else if (revisionOf(response) < known) this.diverged();
+  }
+
+  /**
+   * On an etcd without reliable progress responses, a user limited to a prefix cannot observe the
+   * revisions of other keys. A write inside the prefix produces an event that is later than those.
+   */
+  async #writeProgressKey(): Promise<void> {
+    const seenBefore = this.#seen;
+    this.#progressWrittenAt = Infinity;
+    const request = { key: Buffer.from(`${this.#prefix ?? ''}.watches/progress`) };
+    const response = await this.#caller.call(putMethod, request, 'writes').catch(() => undefined);
+    if (response !== undefined) this.checkLinearizable(revisionOf(response), seenBefore);
+    this.#progressWrittenAt = response === undefined ? 0 : revisionOf(response);
+    // A later revision may have been reported during the write. A failed write is retried.
+    if (this.#progressWrittenAt < this.#seen && !this.#caller.closed.aborted)
+      this.#askSoon(response === undefined ? retryMs.max : askAfterMs);
   }
 
   #begin(watch: RemoteWatch): void {
@@ -141,7 +217,7 @@ export class Watches implements WatchOwner, StreamOwner {
     stream.add(watch);
   }
 
-  /** One empty stream of each sort is kept for the next watch. */
+  /** One empty stream of each type is kept for the next watch. */
   #dropIfSpare(stream: WatchStream): void {
     if (!stream.isEmpty) return;
     const others = [...this.#streams].filter(
@@ -157,9 +233,9 @@ export class Watches implements WatchOwner, StreamOwner {
     const delayMs = Math.min(retryMs.max, retryMs.min * 2 ** this.#failures);
     this.#cancelRetry = this.#clock.after(this.#failures === 0 ? 0 : delayMs, () => {
       this.#cancelRetry = undefined;
-      const homeless = [...this.#homeless];
-      this.#homeless.clear();
-      for (const watch of homeless) if (!watch.isOver) this.#place(watch);
+      const unassigned = [...this.#unassigned];
+      this.#unassigned.clear();
+      for (const watch of unassigned) if (!watch.isOver) this.#place(watch);
     });
   }
 
@@ -170,9 +246,12 @@ export class Watches implements WatchOwner, StreamOwner {
       let isUnsure = false;
       for (const stream of this.#streams) isUnsure = stream.askProgress(this.#seen) || isUnsure;
       if (isUnsure) this.#askSoon(askAgainMs);
+      if (this.#coverage === allKeys || this.#progressWrittenAt >= this.#seen) return;
+      if ([...this.#streams].some((stream) => stream.needsEvent(this.#seen)))
+        void this.#writeProgressKey();
     });
   }
 }
 
-/** Said of a stream, these are no verdict on its watches. */
+/** These errors end a stream, but its watches can resume on another. */
 const passingCodes: readonly string[] = ['watch-overflow', 'too-many-requests'];

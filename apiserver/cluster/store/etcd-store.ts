@@ -25,7 +25,12 @@ export async function openEtcdStore(
   etcd: EtcdConfig,
   { clock, signal, log }: Pick<StoreSurroundings, 'clock' | 'signal' | 'log'>,
 ): Promise<OpenStore> {
-  const options = { ...(await clientOptions(etcd)), clock, ...(signal && { signal }) };
+  const options = {
+    ...(await clientOptions(etcd)),
+    prefix: `${keyRoot}/`,
+    clock,
+    ...(signal && { signal }),
+  };
   const endpoints = etcd.endpoints.join(',');
   const store = await connectEtcd({ ...options, connectMaxMs: firstTryMs })
     .catch((error: unknown) => {

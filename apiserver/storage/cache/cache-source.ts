@@ -1,6 +1,5 @@
 // What the cache of one kind is made from: the feed all caches share, the kind, and limits.
 import type { EntryReader } from './entry.js';
-import type { Freshness } from './freshness.js';
 import type { Codec } from '../codec.js';
 import type { Slices } from '../slices.js';
 import type { Clock, KeyValueStore, Tracer } from '../../../store/index.js';
@@ -9,12 +8,13 @@ import type { Clock, KeyValueStore, Tracer } from '../../../store/index.js';
 export interface CacheSource {
   readonly store: KeyValueStore;
   readonly clock: Clock;
-  readonly freshness: Freshness;
   readonly trace: Tracer;
   /** For all who look at many objects: together they take no longer in one turn than one alone. */
   readonly slices: Slices;
   /** Every event up to this revision has been applied to every loaded cache. */
   readonly revision: number;
+  /** Reads the store's current revision, and drops all caches if the store has gone back. */
+  storeRevision(): Promise<number>;
   reached(revision: number): Promise<void>;
 }
 

@@ -12,7 +12,8 @@ export class Freshness {
 
   constructor(store: KeyValueStore, root: string) {
     this.store = store;
-    this.probe = encodeKey(root);
+    // The key is inside the prefix, because an etcd user may have no permission outside it.
+    this.probe = encodeKey(`${root}/`);
   }
 
   revision(): Promise<number> {

@@ -104,7 +104,7 @@ export class WatchCache {
 
   private async becomeReady(version: ReadVersion): Promise<void> {
     if (version.type === 'fresh') {
-      const revision = await this.source.freshness.revision();
+      const revision = await this.source.storeRevision();
       if (revision > this.revision) await this.source.reached(revision);
     } else if (version.type === 'at-least' && version.revision > this.revision) {
       await this.source.reached(version.revision);

@@ -78,6 +78,8 @@ export class WatchCaches implements CacheSource {
   /** In order of revision. */
   private waiters: Waiter[] = [];
   private seen = 0;
+  /** Aborted and replaced when the store turns out to have been restored to an earlier state. */
+  private epoch = new AbortController();
   private ended: Promise<void> | undefined;
 
   constructor(
@@ -140,6 +142,19 @@ export class WatchCaches implements CacheSource {
     return () => this.observers.delete(observer);
   }
 
+  async storeRevision(): Promise<number> {
+    const { seen, epoch } = this;
+    const revision = await this.freshness.revision();
+    // A linearizable read covers every event seen before it, unless etcd was restored in between.
+    if (revision < seen && epoch === this.epoch) {
+      this.epoch = new AbortController();
+      epoch.abort();
+      this.reach(revision);
+      this.resetAll();
+    }
+    return revision;
+  }
+
   async reached(revision: number): Promise<void> {
     if (revision <= this.seen) return;
     const isReached = await new Promise<boolean>((resolve) => {
@@ -188,12 +203,15 @@ export class WatchCaches implements CacheSource {
   private async run(signal: AbortSignal): Promise<void> {
     for (;;) {
       let isCompacted = false;
+      const { epoch } = this;
       try {
-        await this.feed(signal);
+        await this.feed(signal, epoch.signal);
       } catch (error) {
         // Compacted under us, or the store is without a leader: start over from now.
         isCompacted = error instanceof StoreError && error.code === 'compacted';
       }
+      // storeRevision() has already dropped the caches and set the revision to continue from.
+      if (epoch.signal.aborted && !signal.aborted) continue;
       if (!isCompacted) {
         this.resetAll();
         if (signal.aborted) return;
@@ -213,15 +231,20 @@ export class WatchCaches implements CacheSource {
     for (const { cache } of [...this.byResource.values()]) cache.reset();
   }
 
-  private async feed(signal: AbortSignal): Promise<void> {
+  private async feed(signal: AbortSignal, epoch: AbortSignal): Promise<void> {
     const key = encodeKey(this.rootPrefix);
     const query = { key, end: prefixEnd(key), startRevision: this.seen + 1, progress: true };
-    for await (const { events, revision } of this.store.watch(query, signal)) {
+    for await (const { events, revision } of this.store.watch(
+      query,
+      AbortSignal.any([signal, epoch]),
+    )) {
       for (const [at, event] of events.entries()) {
         // A reset may bring thousands.
         if (at > 0 && at % dealtMax === 0) await nextTurn();
+        if (epoch.aborted) return;
         this.deal(event);
       }
+      if (epoch.aborted) return;
       this.reach(Math.max(this.seen, revision));
     }
   }
@@ -239,7 +262,7 @@ export class WatchCaches implements CacheSource {
   }
 
   private reach(revision: number): void {
-    if (revision > this.seen) this.tellReached(revision);
+    if (revision !== this.seen) this.tellReached(revision);
     this.seen = revision;
     let due = 0;
     while (due < this.waiters.length && (this.waiters[due]?.revision ?? 0) <= this.seen) due += 1;

@@ -33,17 +33,17 @@ class CuttableStore {
   cut = new AbortController();
   readonly store: KeyValueStore;
 
-  constructor(inner: KeyValueStore) {
+  constructor(public inner: KeyValueStore) {
     this.store = {
-      range: (query) => inner.range(query),
-      txn: (txn) => inner.txn(txn),
-      watch: (query, signal) => inner.watch(query, AbortSignal.any([signal, this.cut.signal])),
-      compact: (revision) => inner.compact(revision),
-      grantLease: (ttlSeconds, id) => inner.grantLease(ttlSeconds, id),
-      keepLeaseAlive: (id) => inner.keepLeaseAlive(id),
-      revokeLease: (id) => inner.revokeLease(id),
-      status: () => inner.status(),
-      close: () => inner.close(),
+      range: (query) => this.inner.range(query),
+      txn: (txn) => this.inner.txn(txn),
+      watch: (query, signal) => this.inner.watch(query, AbortSignal.any([signal, this.cut.signal])),
+      compact: (revision) => this.inner.compact(revision),
+      grantLease: (ttlSeconds, id) => this.inner.grantLease(ttlSeconds, id),
+      keepLeaseAlive: (id) => this.inner.keepLeaseAlive(id),
+      revokeLease: (id) => this.inner.revokeLease(id),
+      status: () => this.inner.status(),
+      close: () => this.inner.close(),
     };
   }
 }
@@ -123,6 +123,18 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       await put('c');
       expect(await names()).toEqual(['a', 'b', 'c']);
       expect([seen.length, ended]).toEqual([1, 1]);
+    });
+
+    it('drops its contents when a read shows that the store was restored', async () => {
+      for (const name of ['a', 'b', 'c']) await put(name);
+      expect(await names()).toEqual(['a', 'b', 'c']);
+      const replaced = line.inner;
+      line.inner = openInMemoryStore(clock);
+      await put('d');
+      expect(await Promise.all([names(), names()])).toEqual([['d'], ['d']]);
+      await put('e');
+      expect(await names()).toEqual(['d', 'e']);
+      await replaced.close();
     });
 
     it('replays from the store what its own history has dropped', async () => {
