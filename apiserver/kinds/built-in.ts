@@ -1,7 +1,15 @@
 // The built-in rows: what is served (schemas/resources.json) joined with what is known of each kind (kinds.ts).
 import { readFileSync } from 'node:fs';
 import { qualifiedName } from '../object/api-error.js';
-import { apiVersionOf, type GroupVersionKind } from '../object/kube-object.js';
+import {
+  apiVersionOf,
+  parseApiVersion,
+  type GroupVersionKind,
+  type KubeObject,
+} from '../object/kube-object.js';
+import { typeOf } from '../types/compile-type.js';
+import { kubernetesTypes } from '../types/openapi.js';
+import { fillZeros } from '../types/zero-values.js';
 import { packagePath } from '../paths.js';
 import { plainColumns, textOf } from './columns/cells.js';
 import type { Kind } from './kind.js';
@@ -60,6 +68,22 @@ export const builtInResources = (kinds: Readonly<Record<string, Kind>>): Resourc
     return rows;
   });
 
+/** These kinds have no zero values, so their stored bytes are served without being parsed. */
+const withoutZeros: ReadonlySet<string> = new Set(['ConfigMap', 'Secret', 'ServiceAccount']);
+
+type Conversion = NonNullable<Kind['conversion']>;
+
+/** The stored version may have zero values that the served version does not have. */
+const withStoredZeros = ({ fromStored, toStored }: Conversion): Conversion => ({
+  fromStored,
+  toStored: (object) => {
+    const stored = toStored(object);
+    const schema = builtInSchemaName({ ...parseApiVersion(stored.apiVersion), kind: stored.kind });
+    fillZeros(stored, typeOf(schema, kubernetesTypes));
+    return stored;
+  },
+});
+
 function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Resource {
   const { version } = row;
   const group = row.group ?? '';
@@ -69,6 +93,7 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
       ? [[it.subresource, subresourceOf(it, it.subresource)] as const]
       : [],
   );
+  const schema = builtInSchemaName({ group, version, kind: row.kind });
   return {
     group,
     version,
@@ -80,7 +105,7 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
     categories: kind.categories ?? [],
     scope: row.namespaced ? 'Namespaced' : 'Cluster',
     verbs: verbsOf(row.verbs),
-    schema: builtInSchemaName({ group, version, kind: row.kind }),
+    schema,
     storage: {
       path: row.plural,
       kubernetesPath: kind.kubernetesPath ?? row.plural,
@@ -88,8 +113,13 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
       kind: row.kind,
       // Most beta versions differ from the stable one only in their name.
       upgrade: kind.upgrade ?? ((object) => object),
-      ...(conversion === undefined ? {} : { conversion }),
+      ...(conversion === undefined ? {} : { conversion: withStoredZeros(conversion) }),
       ...(kind.repair === undefined ? {} : { repair: kind.repair }),
+      ...(withoutZeros.has(row.kind)
+        ? {}
+        : {
+            fillZeros: (object: KubeObject) => fillZeros(object, typeOf(schema, kubernetesTypes)),
+          }),
     },
     subresources: Object.fromEntries(subresources),
     columns,

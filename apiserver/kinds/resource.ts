@@ -55,6 +55,8 @@ export interface StorageRow {
   readonly upgrade?: (object: KubeObject) => KubeObject;
   /** What a read mends in place when this row serves the stored version; false: nothing was amiss. */
   readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
+  /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
+  readonly fillZeros?: (object: KubeObject) => boolean;
   /** Takes away, in place, what only other versions know: admission may have looked at the object in theirs. */
   readonly trim?: (object: KubeObject) => void;
   /** A read leaves what was stored in another version as it is: only a webhook can convert it. */

@@ -1,8 +1,7 @@
 // Role and ClusterRole: what may be done with which resources or URLs.
 import type { Kind } from './kind.js';
-import { defaults, when } from './rules/defaults.js';
 import { against, type Fact, facts, list, required } from './rules/facts.js';
-import { isEmpty, isSet, texts } from './rules/fields.js';
+import { isEmpty, texts } from './rules/fields.js';
 import { labelSelector } from './rules/values.js';
 
 const policyRule = (isNamespaced: boolean): Fact =>
@@ -34,8 +33,6 @@ const aggregationRule = facts({
 
 const roleKind = (isNamespaced: boolean): Kind => ({
   name: 'path-segment',
-  // Go writes an empty list as null, and clients want a list.
-  applyDefaults: defaults({ rules: when((role) => !isSet(role, 'aggregationRule'), []) }),
   validate: against({ rules: list(policyRule(isNamespaced)), aggregationRule }),
   allowCreateOnUpdate: true,
 });

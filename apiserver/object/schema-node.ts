@@ -16,6 +16,10 @@ export interface SchemaNode {
   readonly 'x-type-name'?: string;
   /** Members that are values in Go, with omitempty: of a built-in type only. */
   readonly 'x-omitted-zeros'?: readonly string[];
+  /** The fields that Go serializes when they are unset, with their values. `{}` is a struct. */
+  readonly 'x-zero-values'?: Readonly<
+    Record<string, string | number | boolean | null | Record<string, never>>
+  >;
   readonly 'x-kubernetes-list-type'?: 'atomic' | 'set' | 'map';
   readonly 'x-kubernetes-list-map-keys'?: readonly string[];
   readonly 'x-kubernetes-map-type'?: 'atomic' | 'granular';

@@ -64,6 +64,8 @@ export interface MapType {
   readonly dropsNulls?: boolean;
   /** Of a struct: what its members are when they are absent. */
   readonly defaults: ReadonlyMap<string, Default>;
+  /** The fields of a built-in struct that are serialized even when they are unset. */
+  readonly zeros: readonly { readonly name: string; readonly value: Json }[];
   /** Of a struct: the members that have defaults somewhere below them. */
   readonly withDefaultsBelow: ReadonlyMap<string, Type>;
 }
@@ -78,7 +80,7 @@ export interface Field {
   readonly type: Type;
   /** `f:name`: made once, as every walk over owned fields needs it. */
   readonly element: string;
-  /** What a Go object without this member still has there: `{}` for an embedded struct, null for a required list. */
+  /** What Go serializes when the field is unset, or undefined if it omits the field. */
   readonly zero: Json | undefined;
   readonly isRequired: boolean;
   /** '', 0 and false are left out, as Go does with what is no pointer. */
@@ -95,6 +97,7 @@ const free = {
   isStruct: false,
   fields: new Map(),
   keepsUnknown: true,
+  zeros: [],
   defaults: new Map(),
   withDefaultsBelow: new Map(),
 };

@@ -11,6 +11,8 @@ import type { PolicyRule } from '../access/authorizer.js';
 import { largeBytes, laterTurn } from '../storage/later-turn.js';
 import { formatTime } from '../object/time.js';
 import { askerOf, type UserInfo } from '../object/user-info.js';
+import { typeOf } from '../types/compile-type.js';
+import { fillZeros } from '../types/zero-values.js';
 import { reviewAccess } from './access-reviews.js';
 import { writeParameters } from './query-options.js';
 import { wipeMetadata } from './verbs/create.js';
@@ -53,6 +55,8 @@ export async function review(rest: RestDeps, call: RestCall): Promise<RestReply>
   const spec = isJsonObject(question['spec']) ? question['spec'] : {};
   const metadata: JsonObject = { ...question.metadata };
   const status = await answer(rest, call, spec, metadata);
+  const statusType = typeOf(resource.schema, rest.types).map?.fields.get('status')?.type;
+  if (statusType !== undefined) fillZeros(status, statusType);
   return reply({ ...question, ...answeredAnew(rest, resource.plural) }, status);
 }
 

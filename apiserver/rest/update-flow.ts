@@ -19,6 +19,7 @@ import { Ratcheting } from './ratcheting.js';
 import { optionsOf } from './query-options.js';
 import { guardsOf } from './rest-call.js';
 import { allocationContext, type WriteCall } from './rest-deps.js';
+import { restoreStatusZeros } from './status-zeros.js';
 
 /** What admission is asked about where that is not the object which is written: a Scale, a Binding. */
 export interface AdmissionView {
@@ -82,6 +83,7 @@ export async function updateObject(
   keepOthers(write, next, old, rules);
   carry(next, old, 'creationTimestamp');
   rules.prepare?.(write, next, old);
+  restoreStatusZeros(write, next);
   if (rules.countsNothing !== true) settleGeneration(write, next, old, rules.isMain);
   await turns.next();
   const updated = { subresource: call.subresource, old };

@@ -26,6 +26,8 @@ export interface ObjectForm {
   readonly fromStored?: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
   /** In place, of what is stored as it is served; false: it was all right, so its bytes may be served. */
   readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
+  /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
+  readonly fillZeros?: (object: KubeObject) => boolean;
   readonly toStored?: (object: KubeObject) => KubeObject;
   /** In place: takes away what only other versions know. */
   readonly trim?: (object: KubeObject) => void;
@@ -101,6 +103,7 @@ export class Codec {
     const stored = this.upgraded(parseStored(value));
     const object = this.isSameForm ? stored : this.fromStored(stored, instead);
     this.form.repair?.(object, instead);
+    this.form.fillZeros?.(object);
     object.metadata.resourceVersion = String(revision);
     return object;
   }
@@ -118,13 +121,20 @@ export class Codec {
     return this.form.completesNew === true && this.form.repair?.(object) === true;
   }
 
-  /** Stored bytes -> served bytes. */
-  finish(value: Uint8Array, revision: number): Uint8Array {
+  /**
+   * Converts stored bytes to served bytes. `isRecent` says that the value was written while this
+   * server was watching. Such a value has its zero values, which saves parsing it.
+   */
+  finish(value: Uint8Array, revision: number, isRecent = false): Uint8Array {
     const { repair } = this.form;
-    if (repair === undefined) return this.finishWritten(value, revision);
+    // A value in any other form is decoded by finishWritten, which adds the zero values too.
+    const mayLackZeros = !isRecent && this.isSameForm && startsWith(value, this.servedHead);
+    const fillZeros = mayLackZeros ? this.form.fillZeros : undefined;
+    if (repair === undefined && fillZeros === undefined) return this.finishWritten(value, revision);
     const stored = parseStored(value);
     const gaps = new JsonGaps();
-    return repair(stored, gaps)
+    const isRepaired = repair?.(stored, gaps) === true;
+    return fillZeros?.(stored) === true || isRepaired
       ? this.print(stored, revision, gaps)
       : this.finishWritten(value, revision);
   }

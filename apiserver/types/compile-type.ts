@@ -16,7 +16,7 @@ import { defaultsOf, holdsDefaults } from './default-values.js';
 import { goStringType } from './go-types.js';
 import { listOf } from './list-type.js';
 import { kubernetesTypes, refName, type SchemaName, type TypeRegistry } from './openapi.js';
-import { zeroValue } from './zero-values.js';
+import { zeroStruct } from './zero-values.js';
 
 export const objectMetaName: SchemaName = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
 
@@ -174,6 +174,7 @@ class CompiledMap implements MapType {
   readonly #place: Place;
   readonly #resource: 'root' | 'embedded' | undefined;
   #fields: ReadonlyMap<string, Field> | undefined;
+  #zeros: MapType['zeros'] | undefined;
   #others: Type | 'none' | undefined;
   #defaults: ReadonlyMap<string, Default> | undefined;
   #withDefaultsBelow: ReadonlyMap<string, Type> | undefined;
@@ -189,6 +190,13 @@ class CompiledMap implements MapType {
 
   get fields(): ReadonlyMap<string, Field> {
     return (this.#fields ??= this.#compileFields());
+  }
+
+  get zeros(): MapType['zeros'] {
+    const { isBuiltIn, types } = this.#place;
+    return (this.#zeros ??= Object.entries(isBuiltIn ? zeroStruct(this.#node, types) : {}).map(
+      ([name, value = null]) => ({ name, value }),
+    ));
   }
 
   get others(): Type | undefined {
@@ -243,7 +251,7 @@ class CompiledMap implements MapType {
       fields.set(name, {
         type: compileNode(node, { ...this.#place, where: `${where}.${name}` }),
         element: `f:${name}`,
-        zero: zeroValue(name, node, this.#node),
+        zero: this.zeros.find((zero) => zero.name === name)?.value,
         isRequired: required.has(name),
         omitsZero: omitted.has(name),
         isNullable: node['nullable'] === true,

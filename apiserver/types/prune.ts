@@ -1,10 +1,11 @@
 // prune: makes an object what Go's decoder would have kept of it. Members the type does not have go (their paths are
 // returned), null means absent, empty optional lists and maps go as `omitempty` drops them, quantities and times take
-// their canonical text. Run it on what decodeProblem found to fit.
+// their canonical text, and zero values are added (zero-values.ts). Run it on what decodeProblem found to fit.
 import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
 import { canonicalQuantity, quantityText } from '../object/quantity.js';
 import { formatMicroTime, formatTime, parseTime } from '../object/time.js';
 import type { Field, LeafKind, MapType, Type } from '../object/type.js';
+import { fillStructZeros, fillZeros } from './zero-values.js';
 
 /** The real decoder stops collecting there, too. */
 const unknownPathsMax = 100;
@@ -120,6 +121,7 @@ class PruneWalk implements Pruned {
       }
       if (this.#repeated.size > 0) this.#tellRepeated(join(path, key));
     }
+    if (this.#isBuiltIn) fillStructZeros(object, map);
   }
 
   #tellUnknown(path: string, key: string): void {
@@ -152,8 +154,8 @@ class PruneWalk implements Pruned {
   }
 
   /** Go reads null as nothing; a custom resource keeps it where its schema is nullable. */
-  #isNullDropped(key: string, { isNullable }: Field, map: MapType, path: string): boolean {
-    if (isNullable) return false;
+  #isNullDropped(key: string, { isNullable, zero }: Field, map: MapType, path: string): boolean {
+    if (isNullable || zero === null) return false;
     return !this.#keepsNulls || map.defaults.has(key) || ofMetadata.test(path);
   }
 
@@ -201,7 +203,9 @@ const zeroLeaves: Readonly<Record<LeafKind, Json>> = {
 };
 
 /** What a null inside a list or a map decodes to. */
-function zeroOf({ leaf, map }: Type): Json {
-  if (leaf !== undefined) return zeroLeaves[leaf];
-  return map === undefined ? [] : {};
+function zeroOf(type: Type): Json {
+  if (type.leaf !== undefined) return zeroLeaves[type.leaf];
+  const zero = type.map === undefined ? [] : {};
+  fillZeros(zero, type);
+  return zero;
 }

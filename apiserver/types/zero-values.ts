@@ -1,54 +1,55 @@
-// Which members of the built-in types exist even in an empty object: structs held by value and lists written
-// although empty. The real server compares Go values, so on a create nobody "adds" them: managedFields then show
-// `f:spec` without ".", but `f:rollingUpdate` (a pointer) with it. Data of Kubernetes' API types.
-import type { Json } from '../object/kube-object.js';
+// Go serializes some fields even when they are unset: structs held by value, and fields without
+// `omitempty`. Generated clients rely on them. `x-zero-values` in the type data lists these fields.
+import { cloneJson } from '../object/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
 import type { SchemaNode } from '../object/schema-node.js';
+import type { MapType, Type } from '../object/type.js';
+import type { TypeRegistry } from './openapi.js';
 
-/** Names of types (the last part) that other types hold by value. */
-const heldByValue: ReadonlySet<string> = new Set([
-  'CustomResourceDefinitionNames',
-  'CrossVersionObjectReference',
-  'DaemonEndpoint',
-  'DaemonSetUpdateStrategy',
-  'DeploymentStrategy',
-  'DeviceClaim',
-  'EventSource',
-  'IngressLoadBalancerStatus',
-  'JobTemplateSpec',
-  'LoadBalancerStatus',
-  'NodeDaemonEndpoints',
-  'NodeSystemInfo',
-  'ObjectMeta',
-  'PodTemplateSpec',
-  'PriorityLevelConfigurationReference',
-  'ResourcePool',
-  'StatefulSetUpdateStrategy',
-  'VolumeAttachmentSource',
-  'VolumeResourceRequirements',
-]);
-
-/** Members of types that others hold by a pointer. */
-const membersByValue: ReadonlySet<string> = new Set(['involvedObject', 'podSelector', 'regarding']);
-
-/** `{}` or null for a member that is there in any case, undefined for one that is not. */
-export function zeroValue(
-  name: string,
-  property: SchemaNode,
-  parent: SchemaNode,
-): Json | undefined {
-  if (isHeldByValue(name, property, parent)) return {};
-  return isWrittenWhenEmpty(name, property, parent) ? null : undefined;
+/** Returns what Go writes for an empty value of a struct type, nested structs included. */
+export function zeroStruct(node: SchemaNode, types: TypeRegistry): JsonObject {
+  const struct: JsonObject = {};
+  for (const [name, zero] of Object.entries(node['x-zero-values'] ?? {})) {
+    const property = node.properties?.[name] ?? {};
+    struct[name] = isJsonObject(zero) ? zeroStruct(types.resolve(property), types) : zero;
+  }
+  return struct;
 }
 
-function isHeldByValue(name: string, { $ref }: SchemaNode, parent: SchemaNode): boolean {
-  if ($ref === undefined) return false;
-  const type = $ref.slice($ref.lastIndexOf('.') + 1);
-  // Containers, which have `env`, hold them by value; Pods and what tells how containers are by a pointer.
-  if (type === 'ResourceRequirements') return parent.properties?.['env'] !== undefined;
-  const isSpecial = name === 'spec' || name === 'status' || membersByValue.has(name);
-  return isSpecial || heldByValue.has(type);
+/** Adds the zero values that one struct lacks, in place. Returns whether it changed the struct. */
+export function fillStructZeros(struct: JsonObject, { zeros }: MapType): boolean {
+  let isChanged = false;
+  for (const { name, value: zero } of zeros) {
+    const value = struct[name];
+    // kube-apiserver reads an empty list back from its protobuf storage as null.
+    if (value !== undefined && (zero !== null || !isEmptyList(value))) continue;
+    struct[name] = cloneJson(zero);
+    isChanged = true;
+  }
+  return isChanged;
 }
 
-/** Required lists of built-in types (`containers: null`). */
-const isWrittenWhenEmpty = (name: string, { items }: SchemaNode, parent: SchemaNode): boolean =>
-  items?.$ref !== undefined && parent.required?.includes(name) === true;
+const isEmptyList = (value: Json): boolean => Array.isArray(value) && value.length === 0;
+
+/**
+ * Adds the zero values at every depth, in place, and returns whether it changed `value`. This is
+ * for values that do not come from a request body: `prune` does the same while it reads one.
+ */
+export function fillZeros(value: Json | undefined, { leaf, map, list }: Type): boolean {
+  if (leaf !== undefined || typeof value !== 'object' || value === null) return false;
+  let isChanged = false;
+  if (Array.isArray(value)) {
+    if (list === undefined || list.item.leaf !== undefined) return false;
+    for (const item of value) isChanged = fillZeros(item, list.item) || isChanged;
+    return isChanged;
+  }
+  if (map === undefined || (!map.isStruct && map.others?.leaf !== undefined)) return false;
+  for (const name of Object.keys(value)) {
+    const child = value[name];
+    // Validation requires every field of metadata that has a zero value.
+    if (typeof child !== 'object' || (map.isStruct && name === 'metadata')) continue;
+    const type = map.isStruct ? map.fields.get(name)?.type : map.others;
+    if (type !== undefined) isChanged = fillZeros(child, type) || isChanged;
+  }
+  return fillStructZeros(value, map) || isChanged;
+}

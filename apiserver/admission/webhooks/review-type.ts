@@ -17,6 +17,7 @@ const mapOf = (goType: string, members: Readonly<Record<string, Type>>, others?:
     keepsUnknown: false,
     isAtomic: false,
     others,
+    zeros: [],
     defaults: new Map(),
     withDefaultsBelow: new Map(),
   },

@@ -25,7 +25,12 @@ function renamed(
   return { ...result, apiVersion, kind: object.kind, metadata: object.metadata };
 }
 
-export const eventFromStored = (stored: KubeObject): KubeObject =>
-  renamed(stored, toNew, 'events.k8s.io/v1');
+export function eventFromStored(stored: KubeObject): KubeObject {
+  const event = renamed(stored, toNew, 'events.k8s.io/v1');
+  // core/v1 serializes these two when they are empty, and events.k8s.io/v1 does not.
+  if (event['reportingController'] === '') delete event['reportingController'];
+  if (event['reportingInstance'] === '') delete event['reportingInstance'];
+  return event;
+}
 
 export const eventToStored = (object: KubeObject): KubeObject => renamed(object, toCore, 'v1');

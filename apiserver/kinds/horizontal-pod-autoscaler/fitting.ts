@@ -13,5 +13,8 @@ export function fitting(part: 'Spec' | 'Status', fields: JsonObject): JsonObject
   );
   const kept = Object.fromEntries(fits);
   prune(kept, type, { isBuiltIn: true });
-  return kept;
+  // The result is merged into a whole spec or status, so it must not gain zero values.
+  return Object.fromEntries(
+    Object.entries(kept).filter(([name]) => fits.some(([fit]) => fit === name)),
+  );
 }

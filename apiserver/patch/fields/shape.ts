@@ -1,12 +1,20 @@
 // Shape: what decides which fields of a new object are owned. The names of its members and what tells its items apart;
 // of other values only whether they are there, and empty. Most objects of a kind have the shape of one before, and
 // comparing shapes costs a small part of working out the fields (new-fields.ts).
+import { equalJson } from '../../object/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import { anything, type ListType, type MapType, type Type } from '../../object/type.js';
 
-export type Shape = Trait | MapShape | ListShape;
+export type Shape = Trait | MapShape | ListShape | ZeroShape;
 
 type Trait = 'absent' | 'null' | 'scalar' | 'list' | 'empty list' | 'map' | 'empty map';
+
+/** A field that is always serialized has an owner only if it differs from its zero value. */
+interface ZeroShape {
+  readonly trait: Trait;
+  readonly zero: Json;
+  readonly isZero: boolean;
+}
 
 interface MapShape {
   readonly names: readonly string[];
@@ -54,8 +62,11 @@ function mapShape(map: MapType, value: JsonObject, room: { left: number }): MapS
   for (const name of names) {
     room.left -= weightOf(name);
     if (room.left < 0) break;
-    const type = map.fields.get(name)?.type ?? map.others ?? anything;
-    members.push(valueShape(type, value[name], room));
+    const field = map.fields.get(name);
+    const shape = valueShape(field?.type ?? map.others ?? anything, value[name], room);
+    const zero = field?.zero;
+    if (zero === undefined || typeof shape !== 'string') members.push(shape);
+    else members.push({ trait: shape, zero, isZero: equalJson(value[name], zero) });
   }
   return { names, members };
 }
@@ -90,6 +101,8 @@ function kept(part: Json | undefined, room: { left: number }): Json | undefined 
 export function hasShape(value: Json | undefined, shape: Shape): boolean {
   if (shape === 'scalar') return typeof value !== 'object' && value !== undefined;
   if (typeof shape === 'string') return traitOf(value) === shape;
+  if ('zero' in shape)
+    return hasShape(value, shape.trait) && equalJson(value, shape.zero) === shape.isZero;
   if ('names' in shape) return isJsonObject(value) && hasMembers(value, shape);
   return Array.isArray(value) && hasItems(value, shape);
 }

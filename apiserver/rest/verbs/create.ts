@@ -18,6 +18,7 @@ import { definitionGuards } from '../definition-guard.js';
 import { recordWrite } from '../managed-fields.js';
 import { optionsOf, writeParameters } from '../query-options.js';
 import { ownKind, readBody, settleNamespace } from '../read-body.js';
+import { restoreStatusZeros } from '../status-zeros.js';
 import { guardsOf, type RestCall, type RestReply } from '../rest-call.js';
 import {
   allocationContext,
@@ -139,6 +140,7 @@ async function prepare(
   refuseTerminating(resource, admitted.name);
   await mutate(write, admitted, suffix);
   strategy.prepareForCreate?.(object, context);
+  restoreStatusZeros(write, object);
   if (resource.hasGeneration) object.metadata.generation = 1;
   await turns.next();
   const errors = structuralErrors(rest, resource, object);

@@ -24,6 +24,8 @@ export class StoredEntry implements CacheEntry {
   readonly key: string;
   readonly revision: number;
   private readonly reader: EntryReader;
+  /** See `Codec.finish`. */
+  private readonly isRecent: boolean;
   /** Stored bytes until somebody asks for the finished ones; then dropped. */
   private value: Uint8Array | undefined;
   private finished: Uint8Array | undefined;
@@ -33,7 +35,14 @@ export class StoredEntry implements CacheEntry {
   private shared: WeakRef<KubeObject> | undefined;
   private fieldsFound: Readonly<Record<string, string>> | undefined;
 
-  constructor(reader: EntryReader, key: string, revision: number, value: Uint8Array) {
+  constructor(
+    reader: EntryReader,
+    key: string,
+    revision: number,
+    value: Uint8Array,
+    isRecent = false,
+  ) {
+    this.isRecent = isRecent;
     this.reader = reader;
     this.key = key;
     this.revision = revision;
@@ -126,7 +135,7 @@ export class StoredEntry implements CacheEntry {
     const value = this.value ?? new Uint8Array();
     let bytes: Uint8Array;
     try {
-      bytes = this.reader.codec.finish(value, this.revision);
+      bytes = this.reader.codec.finish(value, this.revision, this.isRecent);
     } catch (error) {
       throw namingKey(error, this.key);
     }

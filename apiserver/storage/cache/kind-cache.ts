@@ -184,7 +184,7 @@ export class WatchCache {
     const before = this.entries.get(path);
     let after: StoredEntry | undefined;
     if (type === 'put') {
-      after = new StoredEntry(this.reader, this.kind.prefix + path, kv.modRevision, kv.value);
+      after = new StoredEntry(this.reader, this.kind.prefix + path, kv.modRevision, kv.value, true);
       this.entries.set(path, after);
     } else {
       if (before === undefined) return;

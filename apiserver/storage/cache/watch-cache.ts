@@ -37,6 +37,7 @@ export interface CachedResource extends KeyedResource {
     };
     readonly upgrade?: (object: KubeObject) => KubeObject;
     readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
+    readonly fillZeros?: (object: KubeObject) => boolean;
     readonly trim?: (object: KubeObject) => void;
     readonly keepsVersion?: boolean;
     readonly completesNew?: boolean;
@@ -292,6 +293,7 @@ export function codecFor(resource: CachedResource): Codec {
     ...storage.conversion,
     ...(storage.upgrade === undefined ? {} : { upgrade: storage.upgrade }),
     ...(storage.repair === undefined ? {} : { repair: storage.repair }),
+    ...(storage.fillZeros === undefined ? {} : { fillZeros: storage.fillZeros }),
     ...(storage.trim === undefined ? {} : { trim: storage.trim }),
     ...(storage.keepsVersion === undefined ? {} : { keepsVersion: storage.keepsVersion }),
     ...(storage.completesNew === undefined ? {} : { completesNew: storage.completesNew }),

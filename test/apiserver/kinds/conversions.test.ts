@@ -108,7 +108,7 @@ describe('HorizontalPodAutoscaler v1', () => {
             resource: { name: 'cpu', current: { averageUtilization: 55, averageValue: '110m' } },
           },
         ],
-        conditions: [{ type: 'AbleToScale', status: 'True' }],
+        conditions: [{ type: 'AbleToScale', status: 'True', lastTransitionTime: null }],
       },
     );
     const v1 = scalerToV1(stored);

@@ -59,7 +59,11 @@ it.each([
     },
   });
   const made = await client.create(claim);
-  expect(made).toHaveProperty('spec.dataSource', { kind: 'PersistentVolumeClaim', name: 'x' });
+  expect(made).toHaveProperty('spec.dataSource', {
+    apiGroup: null,
+    kind: 'PersistentVolumeClaim',
+    name: 'x',
+  });
   expect(made).toHaveProperty('spec.dataSourceRef.name', 'x');
   made.metadata.labels = { a: 'b' };
   expect((await client.update(made))['spec']).toEqual(made['spec']);

@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-const dataSource = { kind: 'PersistentVolumeClaim', name: 'x' };
+const dataSource = { apiGroup: null, kind: 'PersistentVolumeClaim', name: 'x' };
 const claim = {
   ...{ accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
   ...{ volumeMode: 'Filesystem', dataSource },

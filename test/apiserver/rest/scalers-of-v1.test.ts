@@ -40,7 +40,7 @@ it.each<[string, string, Json]>([
     ...{ maxReplicas: 3, minReplicas: 1, scaleTargetRef },
     metrics: [byCpu],
   });
-  expect(whole.object['status']).toEqual({ desiredReplicas: 0 });
+  expect(whole.object['status']).toEqual({ desiredReplicas: 0, currentMetrics: null });
 });
 
 it('what breaks a rule is refused', async () => {
