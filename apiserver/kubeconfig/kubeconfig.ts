@@ -120,6 +120,7 @@ const namedList = (key: string, fields: Record<string, FieldType>): FieldType =>
 
 const fileType: FieldType = {
   fields: {
+    kind: 'string',
     'current-context': 'string',
     contexts: namedList('context', { cluster: 'string', user: 'string', namespace: 'string' }),
     clusters: namedList('cluster', clusterFields),
@@ -130,6 +131,7 @@ const fileType: FieldType = {
 type NamedList<Key extends string, T> = readonly ({ name?: string } & Partial<Record<Key, T>>)[];
 
 interface KubeconfigFile {
+  readonly kind?: string;
   readonly 'current-context'?: string;
   readonly contexts?: NamedList<'context', Context>;
   readonly clusters?: NamedList<'cluster', Cluster>;
@@ -141,6 +143,10 @@ export async function readKubeconfig(path: string): Promise<Kubeconfig> {
   const value = readDocuments(await readFile(path), path)[0]?.value ?? {};
   // Safe because `decode` has checked every field of the type.
   const file = decode(value, fileType, '', path) as KubeconfigFile;
+  if ((file.kind ?? 'Config') !== 'Config')
+    throw new Error(
+      `${path}: the kind of a kubeconfig is Config, not ${JSON.stringify(file.kind)}`,
+    );
   const byName = <Key extends string, T>(key: Key, list: NamedList<Key, T> = []) => {
     const entries = new Map<string, T | Record<string, never>>();
     for (const entry of list) {

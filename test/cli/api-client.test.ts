@@ -222,6 +222,7 @@ describe('readClientConfig', () => {
 
   it.each([
     ['users: [', 'users: [{ name: a }, ', 'duplicate name "a" in users'],
+    ['users:', 'kind: Pod\nusers:', 'the kind of a kubeconfig is Config, not "Pod"'],
     ['user: a,', 'user: b,', 'user "b" was not found'],
     ['current-context: a', 'current-context: b', 'context "b" was not found'],
   ])('rejects a kubeconfig in which %j is %j', async (from, to, message) => {

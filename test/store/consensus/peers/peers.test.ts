@@ -14,6 +14,7 @@ import { Peers, type PeersOptions } from '../../../../store/consensus/peers/peer
 import { FaultyPort } from '../../../support/faulty-port.js';
 import { freePorts } from '../../../support/free-ports.js';
 import type { SnapshotMessage, TransportHandlers } from '../../../../store/consensus/transport.js';
+import { clientOf, serverOf, team } from '../../../support/ca-hierarchy.js';
 
 let open: Peers[] = [];
 afterEach(async () => {
@@ -268,6 +269,16 @@ describe('peers', () => {
     await expect(four.peers.ask(2n, { type: 'lease-ids' }, 2_000)).rejects.toMatchObject({
       code: 'timeout',
     });
+  });
+
+  it('trust each other through an intermediate CA without its root', async () => {
+    const ca = Buffer.from(team.certificate);
+    const pem = ({ cert, key }) => ({ cert: Buffer.from(cert), key: Buffer.from(key), ca });
+    const listenTls = { ...pem(serverOf(team)), trustedCa: ca, clientCertAuth: true };
+    const two = await start({ clusterId: 5n, memberId: 2n }, { listenTls });
+    const one = await start({ clusterId: 5n, memberId: 1n }, { tls: pem(clientOf(team)) });
+    one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
+    expect(await one.peers.ask(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
   });
 
   it('meet at socket files', async () => {
