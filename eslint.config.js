@@ -248,7 +248,7 @@ const packageHomes = {
   '@opentelemetry/resources': ['apiserver/tracing/exporter'],
   '@opentelemetry/sdk-trace': ['apiserver/tracing/exporter'],
   'prom-client': ['apiserver/http/metrics', 'apiserver/http/runtime-metrics'],
-  'js-yaml': ['apiserver/object/yaml', 'apiserver/object/yaml-builder', 'cli/'],
+  'js-yaml': ['apiserver/object/yaml', 'apiserver/object/yaml-builder'],
   re2js: ['apiserver/types/custom/go-pattern'],
   '@peculiar/asn1-x509': [],
   '@peculiar/asn1-schema': [],

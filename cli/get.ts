@@ -87,9 +87,7 @@ async function follow(wanted: Wanted, events: boolean): Promise<void> {
       process.stdout.write(`${shownName(resource, (object as Listed).metadata?.name ?? '')}\n`);
     else {
       const shown = shownObject(object, flags);
-      process.stdout.write(
-        await documentOf(events ? { type, object: shown } : shown, output ?? ''),
-      );
+      process.stdout.write(documentOf(events ? { type, object: shown } : shown, output ?? ''));
     }
   };
   const now = (await client.json(ask())) as Listed; // as: a list, or a table of one

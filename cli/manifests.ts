@@ -34,7 +34,9 @@ export async function loadManifests({
   for (const argument of existsSync(filename) ? [filename] : filename.split(',')) {
     for await (const [name, bytes] of readInputs(argument, recursive)) {
       try {
-        files.push(readManifests(bytes, name));
+        files.push(
+          readManifests(bytes, name, (warning) => process.stderr.write(`Warning: ${warning}\n`)),
+        );
       } catch (error) {
         if (!(error instanceof ManifestError)) throw error;
         errors.push(error);

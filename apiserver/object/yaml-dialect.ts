@@ -141,7 +141,10 @@ class DialectRewriter {
       throw this.#error(this.#at, `a key is longer than ${maxImplicitKeyLength} characters`);
     if (!endsKey && !this.#canStartKey) {
       const what = character === ':' ? 'mapping values' : 'block collection entries';
-      throw this.#error(this.#at, `${what} are not allowed in this context`);
+      throw this.#error(
+        this.#at,
+        `${what} are not allowed in this context${this.#nonBreakingSpaceHint()}`,
+      );
     }
     const column = (endsKey ? this.#keyStart : this.#at) - this.#lineStart;
     if (column > this.#indent) this.#indents.push(column);
@@ -303,7 +306,7 @@ class DialectRewriter {
     // Kubernetes allows the header on a line of its own at the indentation of its key.
     if (this.#expectsNode && start - this.#lineStart === this.#indent) header = ` ${header}`;
     this.#replace(start, headerEnd, `${header} `);
-    if (this.#original !== text) {
+    if (this.#original.slice(bodyStart, this.#at) !== text.slice(bodyStart, this.#at)) {
       const continuation = new RegExp(`([\u2028\u2029]) {${indent ?? 0}}`, 'g');
       const body = this.#original.slice(bodyStart, this.#at).replaceAll(continuation, '$1');
       this.#replace(bodyStart, this.#at, body);
@@ -326,9 +329,16 @@ class DialectRewriter {
 
   #rejectMissingColon(): void {
     if (!this.#isKeyRequired) return;
-    const line = this.#text.slice(this.#keyStart, this.#skip(restOfLine, this.#keyStart));
-    const hint = line.includes('\xa0') ? '; the line contains a non-breaking space (U+00A0)' : '';
-    throw this.#error(this.#keyStart, `could not find expected ':' followed by a space${hint}`);
+    const reason = "could not find expected ':' followed by a space";
+    throw this.#error(this.#keyStart, reason + this.#nonBreakingSpaceHint());
+  }
+
+  /** Text from a web page can have U+00A0 after a colon, which only fails on a later line. */
+  #nonBreakingSpaceHint(): string {
+    const at = this.#text.lastIndexOf(':\xa0', this.#at);
+    return at < 0
+      ? ''
+      : `; line ${this.#lineAt(at)} has a non-breaking space (U+00A0) after a colon`;
   }
 
   #rejectControlCharacters(): void {
@@ -362,6 +372,10 @@ class DialectRewriter {
   }
 
   #error(at: number, reason: string): YamlSyntaxError {
-    return new YamlSyntaxError(new LineCounter(this.#text, this.#firstLine).lineAt(at), reason);
+    return new YamlSyntaxError(this.#lineAt(at), reason);
+  }
+
+  #lineAt(at: number): number {
+    return new LineCounter(this.#text, this.#firstLine).lineAt(at);
   }
 }

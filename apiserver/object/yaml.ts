@@ -36,13 +36,6 @@ export function parseYamlDocument(text: string, options: YamlOptions = {}): Json
   }
 }
 
-/** Returns the non-empty documents of a text. New code uses manifest-reader.ts. */
-export const parseYaml = (text: string, _options?: { isFirstOnly: true }): Json[] =>
-  text
-    .split(/^(?=---\s)/m)
-    .map((document) => parseYamlDocument(document))
-    .filter((value) => value !== null);
-
 /** Matches what is valid in a JSON string but may be an error or a line break in YAML. */
 const differsInYaml = /\\[u/]|[\u007f-\u009f\u2028\u2029\ufffe\uffff]/;
 

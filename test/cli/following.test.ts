@@ -84,7 +84,7 @@ it('inspect leaves managedFields out unless asked for them, and values if asked 
   expect(await shown()).not.toContain('managedFields');
   expect(await shown('--show-managed-fields')).toContain('managedFields');
   expect(await shown('--keys-only')).not.toContain('"data"');
-  expect(await shown('-o', 'yaml')).toContain("\n      data:\n        a: '1'\n");
+  expect(await shown('-o', 'yaml')).toContain('\n    data:\n      a: "1"\n');
   expect(JSON.parse(await shown('-o', 'json'))).toMatchObject({ count: 1 });
 });
 

@@ -52,8 +52,12 @@ async function loadPath(pattern: string): Promise<SourceManifest[]> {
   return (await Promise.all(files.map(loadFile))).flat();
 }
 
+function warn(message: string): void {
+  process.emitWarning(message, { type: 'FrontdeskWarning', code: 'FRONTDESK_INVALID_ENCODING' });
+}
+
 const loadFile = async (path: string): Promise<SourceManifest[]> =>
-  readDocuments(await readFile(path), path).flatMap((document) =>
+  readDocuments(await readFile(path), path, warn).flatMap((document) =>
     manifestsIn(document.value, describeSource(path, document)),
   );
 

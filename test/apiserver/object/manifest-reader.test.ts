@@ -50,7 +50,8 @@ describe('readManifests', () => {
   it.each<[string | Buffer, string]>([
     [`${yaml('a')}---\n${yaml('b')}\tx: 1`, 'f, document 2, line 10: found a tab character'],
     [`${yaml('a')}data:x\nb: 1`, "f, document 1, line 5: could not find expected ':'"],
-    [`${yaml('a')}data:\xa0x`, 'the line contains a non-breaking space (U+00A0)'],
+    [`${yaml('a')}data:\xa0x`, 'line 5 has a non-breaking space (U+00A0)'],
+    [yaml('a').replace(' ', '\xa0'), 'line 1 has a non-breaking space (U+00A0)'],
     [yaml('{{ .Values.name }}'), 'line 4: unsupported type of map key; is this an unrendered'],
     [`${yaml('&n a')}---\n${yaml('*n')}`, "f, document 2, line 9: unknown anchor 'n'"],
     [`${yaml('a')}----\n`, 'f, document 2, line 5: invalid document separator'],

@@ -33,8 +33,8 @@ const after = pod('nginx:1.30', [
 ]);
 
 /** Without times, which are the reader's own. */
-const blamedLines = async (object: KubernetesObject, marked: Marked): Promise<string[]> =>
-  (await blamed(object, marked))
+const blamedLines = (object: KubernetesObject, marked: Marked): string[] =>
+  blamed(object, marked)
     .split('\n')
     .map((line) => line.replace(/ {2}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d| {19}) {2}/, ' '));
 
@@ -58,13 +58,13 @@ describe('the programs that made a change', () => {
 describe('blame', () => {
   const change = { revision: 7, time: later, managers: ['setter'] };
 
-  it('keeps the mark of what a change leaves alone', async () => {
+  it('keeps the mark of what a change leaves alone', () => {
     const first = marksAfter(undefined, undefined, before, {
       revision: 5,
       time: created,
       managers: ['maker'],
     });
-    expect(await blamedLines(after, marksAfter(first, before, after, change))).toEqual([
+    expect(blamedLines(after, marksAfter(first, before, after, change))).toEqual([
       '5 maker   kind: Pod',
       '5 maker   metadata: {}',
       '5 maker   spec:',
@@ -76,8 +76,8 @@ describe('blame', () => {
     ]);
   });
 
-  it('names the owners of what is older than the history, with the revision it was there by', async () => {
-    const lines = await blamedLines(after, marksOfFirst(after, 6));
+  it('names the owners of what is older than the history, with the revision it was there by', () => {
+    const lines = blamedLines(after, marksOfFirst(after, 6));
     expect(lines).toContain('≤6 setter    - image: nginx:1.30');
     expect(lines).toContain('≤6 maker   spec:');
     expect(lines).toContain('≤6 maker     hostname: a');
