@@ -223,6 +223,7 @@ export const mayImport = {
     'apiserver/http/version',
     'apiserver/kubeconfig',
     'apiserver/object',
+    'apiserver/patch',
     'apiserver/paths',
     'apiserver/tracing',
     'store/index',

@@ -78,17 +78,29 @@ const clientFlags = {
     help: 'treat an object that does not exist as deleted',
     parse: boolean,
   },
+  'server-side': {
+    value: '',
+    fallback: undefined,
+    help: 'use server-side apply; unset: only with --field-manager or --force-conflicts',
+    parse: boolean,
+  },
   'force-conflicts': {
     value: '',
-    fallback: 'false',
-    help: 'take over fields that somebody else manages',
+    fallback: undefined,
+    help: 'in a server-side apply, take over fields that another manager owns',
     parse: boolean,
   },
   'field-manager': {
     value: 'NAME',
-    fallback: 'frontdesk',
-    help: 'who manages the fields',
+    fallback: undefined,
+    help: 'name of the manager that owns the applied fields; unset: frontdesk',
     parse: nonEmpty,
+  },
+  validate: {
+    value: 'MODE',
+    fallback: 'strict',
+    help: 'how to treat unknown fields: strict, warn or ignore',
+    parse: modeOrBoolean(['strict', 'warn', 'ignore'], 'strict', 'ignore'),
   },
   watch: {
     letter: 'w',
@@ -133,7 +145,7 @@ const readFlags = [
 ] as const;
 
 const flagsOfCommands = {
-  apply: [...manifestFlags, 'force-conflicts', 'field-manager'],
+  apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
   get: [...readFlags, 'watch'],
   watch: readFlags,
   delete: [...manifestFlags, 'cascade', 'ignore-not-found'],

@@ -42,7 +42,7 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: async () => (await import('./learn/flags.js')).learnFlags,
   },
   apply: {
-    usage: '-f FILE|DIR|- [-n NAMESPACE]',
+    usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
     does: 'create or change what manifests describe',
     load: async () => (await import('./apply.js')).apply,
     flags: clientFlags('apply'),

@@ -91,6 +91,8 @@ export interface Field {
   readonly patchStrategy: string;
   /** '' for lists of scalars. */
   readonly patchMergeKey: string;
+  /** The field is a union: applying it clears the alternatives that the manifest does not set. */
+  readonly retainsKeys?: boolean;
 }
 
 const free = {

@@ -256,6 +256,7 @@ class CompiledMap implements MapType {
         omitsZero: omitted.has(name),
         isNullable: node['nullable'] === true,
         patchStrategy: strategies?.split(',').find((strategy) => strategy !== 'retainKeys') ?? '',
+        retainsKeys: strategies?.includes('retainKeys') === true,
         patchMergeKey:
           node['x-kubernetes-patch-merge-key'] ?? resolved['x-kubernetes-patch-merge-key'] ?? '',
       });

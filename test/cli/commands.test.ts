@@ -50,7 +50,7 @@ describe('apply, get, delete', () => {
       stdout: 'configmap/from-cli created\nservice/web created\n',
     });
     expect((await run('apply', '-f', folder)).stdout).toBe(
-      'configmap/from-cli applied\nservice/web applied\n',
+      'configmap/from-cli unchanged\nservice/web unchanged\n',
     );
     const table = await run('get', 'cm', 'from-cli');
     expect(table.stdout).toMatch(/^NAME +DATA +AGE\nfrom-cli +1 +\S+\n$/);

@@ -1,5 +1,5 @@
-// The order in which the CLI and the library apply a set of manifests.
-import type { KubeObject } from '../../object/kube-object.js';
+// The order in which the CLI and the library apply a set of manifests, and when a CRD is usable.
+import { isJsonObject, type JsonObject, type KubeObject } from '../../object/kube-object.js';
 import type { SourceManifest } from '../../object/manifest-reader.js';
 
 export const isCrd = ({ apiVersion, kind }: KubeObject): boolean =>
@@ -14,3 +14,19 @@ const rankOf = ({ object }: SourceManifest): number =>
 /** Moves Namespaces and CRDs before the objects that need them. The sort is stable. */
 export const inApplyOrder = (manifests: readonly SourceManifest[]): SourceManifest[] =>
   [...manifests].sort((a, b) => rankOf(a) - rankOf(b));
+
+export const isEstablished = (crd: KubeObject): boolean =>
+  conditionOf(crd, 'Established')?.['status'] === 'True';
+
+/** Explains why a CRD will not be established, if another CRD already uses one of its names. */
+export function namesConflictOf(crd: KubeObject): string | undefined {
+  const { status, message } = conditionOf(crd, 'NamesAccepted') ?? {};
+  if (status !== 'False' || typeof message !== 'string') return undefined;
+  return `${crd.kind} ${crd.metadata.name ?? ''}: ${message}`;
+}
+
+function conditionOf({ status }: KubeObject, type: string): JsonObject | undefined {
+  const conditions = isJsonObject(status) ? status['conditions'] : undefined;
+  if (!Array.isArray(conditions)) return undefined;
+  return conditions.filter(isJsonObject).find((condition) => condition['type'] === type);
+}

@@ -1,157 +1,164 @@
-// What a cluster holds from the start because its owner says so: custom resources first, until they are served, then
-// namespaces, then the rest in the order given.
-import { isDeepStrictEqual } from 'node:util';
+// Creates the `crds` and `objects` of startCluster, or updates them in an existing data directory.
 import { ApiError } from '../../object/api-error.js';
-import { stringifyJson } from '../../object/json.js';
+import { equalJson } from '../../object/json.js';
 import { isJsonObject, type Json, type KubeObject } from '../../object/kube-object.js';
-import type { LocalClient, Stored } from '../../object/local-client.js';
+import type { LocalClient } from '../../object/local-client.js';
+import type { SourceManifest } from '../../object/manifest-reader.js';
 import { ClusterError } from '../cluster-error.js';
-import type { SourceManifest as Manifest } from '../../object/manifest-reader.js';
-import { nameOf, loadSources, type ManifestSource } from './manifests.js';
+import { inApplyOrder, isCrd, isEstablished, namesConflictOf } from './apply-order.js';
+import { createApplyPatch, withoutRepeatedItems } from './apply-patch.js';
+import { loadSources, nameOf, type ManifestSource } from './manifests.js';
 
 export interface InitialObjects {
   readonly crds: readonly ManifestSource[];
   readonly objects: readonly ManifestSource[];
 }
 
-const definitionKind = 'CustomResourceDefinition';
+const writeOptions = { fieldManager: 'frontdesk', fieldValidation: 'Strict' } as const;
 
-/** Rejects with ClusterError; an aborted signal ends the wait for definitions, without an error. */
+/** Concurrent writes share a commit, which halves their cost. */
+const maxBatchSize = 50;
+
+/** Manifests that were exported from another cluster carry these fields. */
+const serverFields = ['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'managedFields'];
+
+/** Rejects with ClusterError. An aborted signal ends the wait for CRDs without an error. */
 export async function createInitialObjects(
   client: LocalClient,
   { crds, objects }: InitialObjects,
   signal?: AbortSignal,
 ): Promise<void> {
   const [definitions, others] = await Promise.all([
-    loadSources(crds).catch((error: unknown) => Promise.reject(wrong('crds', error))),
-    loadSources(objects).catch((error: unknown) => Promise.reject(wrong('objects', error))),
+    forOption('crds', loadCrds(crds)),
+    forOption('objects', loadSources(objects)),
   ]);
-  const given = definitions.filter(isWhole);
-  if (crds.length > 0 && given.length === 0) {
-    throw wrong('crds', new Error(`no ${definitionKind} in ${crds.map(nameOf).join(', ')}`));
-  }
-  const isDefinition = ({ object }: Manifest): boolean => object.kind === definitionKind;
-  const isNamespace = ({ object }: Manifest): boolean =>
-    object.kind === 'Namespace' && object.apiVersion === 'v1';
-  const rest = others.filter((manifest) => !isDefinition(manifest));
-  const create = (option: keyof InitialObjects, manifests: readonly Manifest[]): Promise<void> =>
-    createAll(client, manifests).catch((error: unknown) => Promise.reject(wrong(option, error)));
-  await create('crds', given);
-  await create('objects', others.filter(isDefinition));
-  await untilServed(client, [...given, ...others.filter(isDefinition)], signal);
-  await create('objects', rest.filter(isNamespace));
-  await create(
-    'objects',
-    rest.filter((manifest) => !isNamespace(manifest)),
+  await forOption('crds', applyAll(client, definitions, signal));
+  await forOption('objects', applyAll(client, inApplyOrder(others), signal));
+}
+
+/** Attributes a failure to the option that caused it. */
+const forOption = <T>(option: keyof InitialObjects, work: Promise<T>): Promise<T> =>
+  work.catch((cause: unknown) => {
+    throw new ClusterError(`${option}: ${messageOf(cause)}`, { option, cause });
+  });
+
+const messageOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
+
+/** Skips other kinds, and the partial CRDs that kubebuilder keeps as kustomize patches. */
+async function loadCrds(sources: readonly ManifestSource[]): Promise<SourceManifest[]> {
+  const crds = (await loadSources(sources)).filter(
+    ({ object }) =>
+      isCrd(object) && isJsonObject(object['spec']) && object['spec']['group'] !== undefined,
   );
+  if (sources.length > 0 && crds.length === 0)
+    throw new Error(`no CustomResourceDefinition in ${sources.map(nameOf).join(', ')}`);
+  return crds;
 }
 
-/** Beside its definitions kubebuilder keeps patches of them, which say little but their names. */
-function isWhole({ object }: Manifest): boolean {
-  const { spec } = object as { spec?: Json }; // as: a field like any other
-  return object.kind === definitionKind && isJsonObject(spec) && spec['group'] !== undefined;
-}
-
-/** Of a run: objects that are written together cost half. */
-const runLengthMax = 50;
-
-async function createAll(client: LocalClient, manifests: readonly Manifest[]): Promise<void> {
-  for (const run of runsOf(manifests)) {
-    const created = run.map((manifest) => createOne(client, manifest));
-    // Of several mistakes the first one is told.
-    for (const outcome of await Promise.allSettled(created))
-      if (outcome.status === 'rejected') throw outcome.reason;
+async function applyAll(
+  client: LocalClient,
+  manifests: readonly SourceManifest[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  for (const batch of batchesOf(manifests)) {
+    const outcomes = await Promise.allSettled(batch.map((manifest) => applyOne(client, manifest)));
+    // The error to report is the first in file order, not the first in time.
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    const crds = batch.map(({ object }) => object).filter(isCrd);
+    await waitUntilEstablished(client, crds, signal);
   }
 }
 
-/** Neighbours of one kind do not rely on each other, as a Pod does on its PriorityClass; one that comes twice does. */
-function* runsOf(manifests: readonly Manifest[]): Iterable<readonly Manifest[]> {
-  let run: Manifest[] = [];
-  let ids = new Set<string>();
-  let last = '';
+/** Groups consecutive objects of one kind. They are independent unless a name is repeated. */
+function* batchesOf(manifests: readonly SourceManifest[]): Iterable<readonly SourceManifest[]> {
+  let batch = new Map<string, SourceManifest>();
+  let batchKind = '';
   for (const manifest of manifests) {
     const { apiVersion, kind, metadata } = manifest.object;
     const id = `${metadata.namespace ?? 'default'}/${metadata.name ?? ''}`;
-    if (`${apiVersion} ${kind}` !== last || ids.has(id) || run.length === runLengthMax) {
-      if (run.length > 0) yield run;
-      run = [];
-      ids = new Set();
-      last = `${apiVersion} ${kind}`;
+    if (`${apiVersion} ${kind}` !== batchKind || batch.has(id) || batch.size === maxBatchSize) {
+      if (batch.size > 0) yield [...batch.values()];
+      batch = new Map();
+      batchKind = `${apiVersion} ${kind}`;
     }
-    run.push(manifest);
-    ids.add(id);
+    batch.set(id, manifest);
   }
-  if (run.length > 0) yield run;
+  if (batch.size > 0) yield [...batch.values()];
 }
 
-async function createOne(client: LocalClient, { object, source }: Manifest): Promise<void> {
+async function applyOne(client: LocalClient, { object, source }: SourceManifest): Promise<void> {
   try {
-    await create(client, withoutHistory(object));
-  } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const stored = await createOrUpdate(client, withoutServerFields(object));
+    await writeStatus(client, object, stored);
+  } catch (cause) {
     const name = object.metadata.name ?? '';
-    throw new Error(`${source}: ${object.kind} ${name}: ${why}`, { cause: error });
+    throw new Error(`${source}: ${object.kind} ${name}: ${messageOf(cause)}`, { cause });
   }
 }
 
-function wrong(option: keyof InitialObjects, cause: unknown): ClusterError {
-  const why = cause instanceof Error ? cause.message : String(cause);
-  return new ClusterError(`${option}: ${why}`, { option, cause });
-}
-
-/** A durable cluster has them from its last start. */
-async function create(client: LocalClient, object: KubeObject): Promise<void> {
-  const options = { fieldManager: 'frontdesk', fieldValidation: 'Strict' } as const;
-  const stored = await client.create(object, options).catch((error: unknown) => {
-    if (!(error instanceof ApiError) || error.reason !== 'AlreadyExists') throw error;
-    return client.apply(object, { ...options, force: true });
-  });
-  await writeStatus(client, object, stored);
-}
-
-/** A status is not taken with the rest of an object; whoever writes one into a manifest wants it, though. */
-async function writeStatus(
-  client: LocalClient,
-  { status }: KubeObject,
-  stored: Stored<KubeObject>,
-): Promise<void> {
-  if (status === undefined || isDeepStrictEqual(status, stored['status'])) return;
-  await client.subresource(stored, 'status').update({ ...stored, status });
-}
-
-/** What a server says of its own copy: manifests are often taken from one. */
-const ofServer = ['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'managedFields'];
-
-function withoutHistory(object: KubeObject): KubeObject {
-  const fields = Object.entries(object.metadata).filter(([name]) => !ofServer.includes(name));
+/** Also drops an empty or null namespace, which means the default one. */
+function withoutServerFields(object: KubeObject): KubeObject {
+  const fields = Object.entries(object.metadata).filter(
+    ([name, value]) => !serverFields.includes(name) && value !== null && value !== '',
+  );
   return { ...object, metadata: Object.fromEntries(fields) };
 }
 
-/** A definition's resources are served from the very moment in which it is established. */
-async function untilServed(
-  client: LocalClient,
-  definitions: readonly Manifest[],
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const waiting = new Set(definitions.map(({ object }) => object.metadata.name));
-  if (waiting.size === 0) return;
-  const kind = { apiVersion: 'apiextensions.k8s.io/v1', kind: definitionKind };
-  for await (const { object } of client.watch(kind, { signal })) {
-    const { name } = object.metadata;
-    if (!waiting.has(name)) continue;
-    const refusal = conditionOf(object, 'NamesAccepted', 'False');
-    if (refusal !== undefined) throw new Error(`${definitionKind} ${name}: ${refusal}`);
-    if (conditionOf(object, 'Established', 'True') !== undefined) waiting.delete(name);
-    if (waiting.size === 0) return;
+async function createOrUpdate(client: LocalClient, object: KubeObject): Promise<KubeObject> {
+  try {
+    return await client.create(object, writeOptions);
+  } catch (error) {
+    // An existing object does not always cause AlreadyExists: the request can fail earlier, on
+    // the node port, cluster IP or quota that the object itself holds.
+    if (!(error instanceof ApiError) || object.metadata.name === undefined) throw error;
+    const live = await client.get(object).catch(() => Promise.reject(error));
+    if (equalJson(withoutRepeatedItems(object), object))
+      return client.apply(object, { ...writeOptions, force: true });
+    // Server-side apply rejects repeated list keys, such as two env entries with one name.
+    const change = createApplyPatch({}, object, live);
+    if (change === undefined) return live;
+    return client.patch(object, change.patch, { ...writeOptions, type: change.type });
   }
 }
 
-/** Its message. */
-function conditionOf({ status }: KubeObject, type: string, is: string): string | undefined {
-  const conditions = isJsonObject(status) ? status['conditions'] : undefined;
-  if (!Array.isArray(conditions)) return undefined;
-  const found = conditions
-    .filter(isJsonObject)
-    .find((one) => one['type'] === type && one['status'] === is);
-  return found && stringifyJson(found['message'] ?? '');
+/**
+ * Writes the manifest's status, which the server ignores on create. Placeholders are skipped:
+ * generators emit `status: {}`, and the status of a CRD belongs to the server.
+ */
+async function writeStatus(
+  client: LocalClient,
+  manifest: KubeObject,
+  stored: KubeObject,
+): Promise<void> {
+  const { status } = manifest;
+  if (isCrd(manifest) || !hasValues(status) || equalJson(status, stored['status'])) return;
+  // `change` retries if a controller has updated the object in the meantime.
+  await client
+    .change(stored, (current) => ({ ...current, status }), { subresource: 'status' })
+    .catch((error: unknown) => {
+      // Without a status subresource, the status was stored with the rest of the object.
+      if (!(error instanceof ApiError) || error.reason !== 'NotFound') throw error;
+    });
+}
+
+const hasValues = (value: Json | undefined): boolean =>
+  typeof value === 'object' ? Object.values(value ?? {}).some(hasValues) : value !== undefined;
+
+/** The server serves a CRD's resources from the moment that it is established. */
+async function waitUntilEstablished(
+  client: LocalClient,
+  crds: readonly KubeObject[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const pending = new Set(crds.map(({ metadata }) => metadata.name));
+  if (pending.size === 0) return;
+  const kind = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
+  for await (const { object } of client.watch(kind, { signal })) {
+    if (!pending.has(object.metadata.name)) continue;
+    const conflict = namesConflictOf(object);
+    if (conflict !== undefined) throw new Error(conflict);
+    if (isEstablished(object)) pending.delete(object.metadata.name);
+    if (pending.size === 0) return;
+  }
 }

@@ -1,5 +1,5 @@
-// A cluster as it was when it was ready, to go back to: the rows of its store, brought back in one step. Watches, caches and
-// controllers are told what has become of each object, and go on.
+// The store's contents at the moment the cluster became ready. reset() restores them in one step;
+// watches, caches and controllers receive an event for each object that changes.
 import type { WatchCaches } from '../../storage/cache/watch-cache.js';
 import type { Member, ResetRow } from '../../../store/index.js';
 
@@ -28,7 +28,7 @@ export class StartingPoint {
     return new StartingPoint(member, caches, rows);
   }
 
-  /** Resolves when everybody reads the new state, and only what it defines is served. */
+  /** Resolves when all caches hold the restored state and only its CRDs are served. */
   async goBack(): Promise<void> {
     await this.#caches.told(await this.#member.reset(this.#rows));
   }

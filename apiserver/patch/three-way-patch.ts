@@ -1,0 +1,133 @@
+// Computes the patch of a client-side apply. The patch sets what the manifest changes in the live
+// object, removes what the previous manifest had and this one lacks, and leaves the rest alone.
+import { equalJson } from '../object/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
+import { atOnce } from '../object/steps.js';
+import { anything, type Field, type Type } from '../object/type.js';
+import { getMember, setMember } from './fields/members.js';
+import { applyStrategicMergePatch } from './strategic-merge.js';
+
+export interface Versions<T> {
+  /** The manifest that was applied last. It is empty if there is none. */
+  readonly previous: T;
+  readonly desired: T;
+  readonly live: T;
+}
+
+/**
+ * Returns a strategic merge patch for a built-in type, or a JSON merge patch if `type` is
+ * undefined. The patch is empty if there is nothing to change.
+ */
+export function createThreeWayPatch(
+  { previous, desired, live }: Versions<JsonObject>,
+  type: Type | undefined,
+): JsonObject {
+  const patch: JsonObject = {};
+  for (const name of Object.keys(previous))
+    if (getMember(desired, name) === undefined) setMember(patch, name, null);
+  for (const [name, value] of Object.entries(desired)) {
+    if (value === undefined) continue;
+    const before = getMember(previous, name);
+    const current = getMember(live, name);
+    const field = type?.map?.fields.get(name);
+    const fieldType = type && (field?.type ?? type.map?.others ?? anything);
+    if (isJsonObject(value) && isJsonObject(current) && field?.patchStrategy !== 'replace') {
+      const maps = { previous: isJsonObject(before) ? before : {}, desired: value, live: current };
+      const change = diffMap(maps, fieldType, field?.retainsKeys);
+      if (!isEmpty(change)) setMember(patch, name, change);
+    } else if (Array.isArray(value) && Array.isArray(current) && field?.patchStrategy === 'merge') {
+      const lists = { previous: Array.isArray(before) ? before : [], desired: value, live: current };
+      const diffList = field.patchMergeKey === '' ? diffScalarList : diffKeyedList;
+      Object.assign(patch, diffList(name, lists, field));
+    } else if (value === null && type === undefined) {
+      // In a custom resource, kubectl sends a null only when the manifest introduces it.
+      if (before !== null) setMember(patch, name, null);
+    } else if (!equalJson(value, current)) setMember(patch, name, value);
+  }
+  return patch;
+}
+
+const isEmpty = (map: JsonObject): boolean => Object.keys(map).length === 0;
+
+const keysWithValues = (map: JsonObject): string[] =>
+  Object.keys(map).filter((key) => map[key] !== null && map[key] !== undefined);
+
+function diffMap(maps: Versions<JsonObject>, type: Type | undefined, retainsKeys = false): JsonObject {
+  const patch = createThreeWayPatch(maps, type);
+  const retained = retainsKeys ? keysWithValues(maps.desired) : [];
+  if (retained.length === 0) return patch;
+  const hasOtherKeys = keysWithValues(maps.live).some((key) => !retained.includes(key));
+  return hasOtherKeys || !isEmpty(patch) ? { ...patch, $retainKeys: retained.sort() } : patch;
+}
+
+/** The list functions return the entries to add to the patch of the list's parent. */
+function diffScalarList(name: string, { previous, desired, live }: Versions<Json[]>): JsonObject {
+  const added = desired.filter((item) => !live.includes(item));
+  const removed = previous.filter((item) => !desired.includes(item));
+  const patch: JsonObject = {};
+  if (added.length > 0) patch[name] = added;
+  if (removed.length > 0) patch[`$deleteFromPrimitiveList/${name}`] = removed;
+  if (desired.length > 0 && !equalJson(desired, live)) patch[`$setElementOrder/${name}`] = desired;
+  return patch;
+}
+
+function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): JsonObject {
+  const key = field.patchMergeKey;
+  const itemType = field.type.list?.item ?? anything;
+  const keyOf = (item: Json): Json | undefined =>
+    isJsonObject(item) ? getMember(item, key) : undefined;
+  const previous = groupByKey(lists.previous, keyOf);
+  const desired = groupByKey(lists.desired, keyOf);
+  const live = groupByKey(lists.live, keyOf);
+  const removedKeys = [...previous.keys()].filter((id) => !desired.has(id));
+  const isAmbiguous = (id: Json | undefined): boolean =>
+    id === undefined || [desired, live].some((items) => (items.get(id)?.length ?? 0) > 1);
+
+  // Items with the same key are paired by their position among those items.
+  const pairs = lists.desired.map((item) => {
+    const id = keyOf(item);
+    const occurrence = desired.get(id)?.indexOf(item) ?? 0;
+    const before = previous.get(id)?.[occurrence];
+    const current = live.get(id)?.[occurrence];
+    if (!isJsonObject(item) || !isJsonObject(current)) return { id, item };
+    const maps = { previous: isJsonObject(before) ? before : {}, desired: item, live: current };
+    return { id, item, current, change: diffMap(maps, itemType, field.retainsKeys) };
+  });
+  const changed = pairs.filter(({ change }) => change === undefined || !isEmpty(change));
+  const lostOccurrence = [...desired].some(
+    ([id, items]) => items.length < (previous.get(id)?.length ?? 0),
+  );
+  const isInOrder = equalJson(lists.desired.map((item) => keyOf(item) ?? null), lists.live.map((item) => keyOf(item) ?? null));
+  if (changed.length + removedKeys.length === 0 && isInOrder) return {};
+
+  // A merge key cannot address one of several items that share it, such as port 53 for TCP and for
+  // UDP. Merging would change or delete the wrong item, so the whole list is replaced.
+  if (lostOccurrence || changed.some(({ id }) => isAmbiguous(id)) || desired.has(undefined) || live.has(undefined)) {
+    const merged = pairs.map(({ item, current, change }) =>
+      current === undefined ? item : atOnce(applyStrategicMergePatch(current, change, itemType)),
+    );
+    const foreign = lists.live.filter((item) => {
+      const id = keyOf(item);
+      const known = Math.max(previous.get(id)?.length ?? 0, desired.get(id)?.length ?? 0);
+      return (live.get(id)?.indexOf(item) ?? 0) >= known;
+    });
+    return { [name]: [...merged, ...foreign, { $patch: 'replace' }] };
+  }
+
+  const items = [
+    ...changed.map(({ id, item, change }) => (change === undefined ? item : { ...change, [key]: id })),
+    ...removedKeys.flatMap((id) => (id === undefined ? [] : [{ $patch: 'delete', [key]: id }])),
+  ];
+  const patch: JsonObject = items.length > 0 ? { [name]: items } : {};
+  if (pairs.length > 0) patch[`$setElementOrder/${name}`] = pairs.map(({ id }) => ({ [key]: id }));
+  return patch;
+}
+
+function groupByKey(
+  items: readonly Json[],
+  keyOf: (item: Json) => Json | undefined,
+): Map<Json | undefined, Json[]> {
+  const groups = new Map<Json | undefined, Json[]>();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return groups;
+}
