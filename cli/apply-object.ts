@@ -60,7 +60,8 @@ export async function applyClientSide(
     live = (await endpoint.patch('apply', forServerSide(configuration), { force: true })) ?? live;
   }
   const change = createApplyPatch(lastAppliedOf(live), desired, live);
-  if (change === undefined) return contentOf(live) === contentOf(before) ? 'unchanged' : 'configured';
+  if (change === undefined)
+    return contentOf(live) === contentOf(before) ? 'unchanged' : 'configured';
   await endpoint.patch(change.type, change.patch);
   return 'configured';
 }
@@ -93,7 +94,9 @@ export async function applyServerSide(
     force: force || (isAdopted && dryRun !== 'none'),
   });
   if (live === undefined) return 'created';
-  return applied !== undefined && contentOf(applied) === contentOf(live) ? 'unchanged' : 'configured';
+  return applied !== undefined && contentOf(applied) === contentOf(live)
+    ? 'unchanged'
+    : 'configured';
 }
 
 /** Moves the fields that `managers` set by client-side apply to this manager's Apply entry. */
@@ -114,7 +117,9 @@ async function adoptClientSideFields(
     fieldsV1: toFieldsV1(unionOf(adopted.map(({ fieldsV1 }) => readFieldSet(fieldsV1)))),
   };
   const others = managedFields.filter((other) => !adopted.includes(other));
-  await endpoint.patch('merge', { metadata: { resourceVersion, managedFields: [entry, ...others] } });
+  await endpoint.patch('merge', {
+    metadata: { resourceVersion, managedFields: [entry, ...others] },
+  });
   return true;
 }
 
@@ -138,7 +143,10 @@ const wasAppliedServerSide = (live: KubeObject, manager: string): boolean =>
 
 /** Serializes an object without the metadata that a write changes on its own. */
 const contentOf = (object: KubeObject): string =>
-  goJson({ ...object, metadata: { ...object.metadata, resourceVersion: null, managedFields: null } });
+  goJson({
+    ...object,
+    metadata: { ...object.metadata, resourceVersion: null, managedFields: null },
+  });
 
 /** Removes what client-side apply tolerates in a manifest and server-side apply does not. */
 function forServerSide(configuration: KubeObject): KubeObject {

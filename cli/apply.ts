@@ -109,7 +109,9 @@ class Applier {
   /** A dry run stores no Namespace or CRD, so the server cannot check the objects that need one. */
   #skipInDryRun(label: string, missing: string): string {
     if (this.#options.dryRun === 'server')
-      process.stderr.write(`Warning: ${label} was not validated: its ${missing} does not exist yet\n`);
+      process.stderr.write(
+        `Warning: ${label} was not validated: its ${missing} does not exist yet\n`,
+      );
     return `${label} created${dryRunSuffixes.client}`;
   }
 
@@ -147,6 +149,8 @@ function defines({ spec }: KubeObject, { apiVersion, kind }: KubeObject): boolea
     isJsonObject(names) &&
     names['kind'] === kind &&
     Array.isArray(versions) &&
-    versions.some((entry) => isJsonObject(entry) && entry['name'] === version && entry['served'] === true)
+    versions.some(
+      (entry) => isJsonObject(entry) && entry['name'] === version && entry['served'] === true,
+    )
   );
 }

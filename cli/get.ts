@@ -1,12 +1,13 @@
-// frontdesk get and watch: the server's own tables, or the objects as YAML, JSON or names; -w and watch go on with what changes.
+// frontdesk get and watch. They print the server's tables, or objects as YAML, JSON or names.
 import type { ClientArguments } from './client-flags.js';
 import { documentOf, textOf, withoutManagedFields } from './inspected.js';
 import { itemsOf } from './list-items.js';
 import { pathOf, shownName } from './resource-names.js';
 import { TablePrinter, type Table } from './table.js';
 import { readWanted, type Wanted } from './wanted.js';
+import { parseOwnJson } from '../apiserver/object/json.js';
 
-const tableForm = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+const tableMediaType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
 type Output = ClientArguments['flags']['output'];
 
@@ -15,18 +16,22 @@ interface Listed {
   readonly items?: readonly Listed[];
 }
 
+// Safe because the server responds with an object, a list or a Table. JSON.parse would round
+// 64-bit integers.
+const parseResponse = (body: string): Listed => parseOwnJson(body) as Listed;
+
 export async function get(argv: readonly string[]): Promise<number> {
   const wanted = await readWanted('get', argv);
   const { client, flags } = wanted;
-  if (flags.watch === true) await follow(wanted, false);
-  else process.stdout.write(await shownNow(wanted));
+  if (flags.watch === true) await listAndWatch(wanted, false);
+  else process.stdout.write(await formatCurrent(wanted));
   client.close();
   return 0;
 }
 
 export async function watch(argv: readonly string[]): Promise<number> {
   const wanted = await readWanted('watch', argv);
-  await follow(wanted, true);
+  await listAndWatch(wanted, true);
   wanted.client.close();
   return 0;
 }
@@ -37,22 +42,29 @@ const shownObject = (object: unknown, flags: Wanted['flags']): unknown =>
 const isTable = (output: Output): boolean =>
   output === undefined || output === 'table' || output === 'wide';
 
-async function shownNow({ client, resource, name, namespace, flags }: Wanted): Promise<string> {
+async function formatCurrent({
+  client,
+  resource,
+  name,
+  namespace,
+  flags,
+}: Wanted): Promise<string> {
   const { output, selector } = flags;
   const query = new URLSearchParams(selector === undefined ? {} : { labelSelector: selector });
   const path = `${pathOf(resource, namespace, name)}?${query.toString()}`;
-  const accept = isTable(output) ? tableForm : 'application/json';
+  const accept = isTable(output) ? tableMediaType : 'application/json';
   const { body } = await client.send({ path, accept });
-  const answer = JSON.parse(body) as Listed; // as: an object or a list of them
+  const response = parseResponse(body);
   if (output === 'yaml' || output === 'json') {
-    const items = itemsOf(answer)?.map((item) => shownObject(item, flags));
-    return textOf(items ? { ...answer, items } : shownObject(answer, flags), output, true);
+    const items = itemsOf(response)?.map((item) => shownObject(item, flags));
+    return textOf(items ? { ...response, items } : shownObject(response, flags), output, true);
   }
   if (output === 'name') {
-    const objects = answer.items ?? [answer];
+    const objects = response.items ?? [response];
     return objects.map(({ metadata }) => `${shownName(resource, metadata?.name ?? '')}\n`).join('');
   }
-  const table = answer as Table; // as: what was asked for
+  // Safe because the Accept header requested a Table.
+  const table = response as Table;
   if (table.rows.length === 0) return 'No resources found\n';
   return tablePrinter({ resource, namespace, output }).print(table);
 }
@@ -68,20 +80,20 @@ const tablePrinter = (
     grows: growth !== undefined,
   });
 
-/** First what there is, then each change. `events`: with what happened, as `watch` shows it. */
-async function follow(wanted: Wanted, events: boolean): Promise<void> {
+/** Prints the existing objects, then each change. `events` adds the type of each event. */
+async function listAndWatch(wanted: Wanted, events: boolean): Promise<void> {
   const { client, resource, name, namespace, flags } = wanted;
   const { output, selector } = flags;
   const query = new URLSearchParams();
   if (selector !== undefined) query.set('labelSelector', selector);
   if (name !== undefined) query.set('fieldSelector', `metadata.name=${name}`);
-  const ask = (): { path: string; accept?: string } => ({
+  const request = (): { path: string; accept?: string } => ({
     path: `${pathOf(resource, namespace)}?${query.toString()}`,
-    ...(isTable(output) ? { accept: tableForm } : {}),
+    ...(isTable(output) ? { accept: tableMediaType } : {}),
   });
   const printer = tablePrinter({ resource, namespace, output }, { events });
   const show = async (type: string, object: unknown): Promise<void> => {
-    // as: what was asked for
+    // Safe because the Accept header determines the type of the object.
     if (isTable(output)) process.stdout.write(printer.print(object as Table, type));
     else if (output === 'name')
       process.stdout.write(`${shownName(resource, (object as Listed).metadata?.name ?? '')}\n`);
@@ -90,13 +102,14 @@ async function follow(wanted: Wanted, events: boolean): Promise<void> {
       process.stdout.write(documentOf(events ? { type, object: shown } : shown, output ?? ''));
     }
   };
-  const now = (await client.json(ask())) as Listed; // as: a list, or a table of one
+  const now = parseResponse((await client.send(request())).body);
   if (isTable(output)) await show('ADDED', now);
   else for (const item of itemsOf(now) ?? []) await show('ADDED', item);
   query.set('watch', 'true');
   query.set('resourceVersion', now.metadata?.resourceVersion ?? '');
-  for await (const line of client.lines(ask())) {
-    const { type, object } = JSON.parse(line) as { type: string; object: unknown }; // as: a watch frame
+  for await (const line of client.lines(request())) {
+    // Safe because each line of a watch is an event.
+    const { type, object } = parseOwnJson(line) as { type: string; object: unknown };
     if (type === 'ERROR') throw new Error((object as { message?: string }).message ?? line);
     await show(type, object);
   }

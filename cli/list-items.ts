@@ -1,7 +1,7 @@
-// Lists as the server sends them: the items of a PodList do not say that they are Pods. Here they say it again, so that each
-// can stand alone.
+// The server omits apiVersion and kind from the items of a list. They are added here, so that each
+// printed item is a valid manifest.
 
-/** Undefined: not a list. */
+/** Returns undefined if the document is not a list. */
 export function itemsOf(document: object): readonly unknown[] | undefined {
   if (!('items' in document) || !Array.isArray(document.items)) return undefined;
   const kind = itemKindOf(document);

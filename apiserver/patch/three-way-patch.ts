@@ -36,7 +36,11 @@ export function createThreeWayPatch(
       const change = diffMap(maps, fieldType, field?.retainsKeys);
       if (!isEmpty(change)) setMember(patch, name, change);
     } else if (Array.isArray(value) && Array.isArray(current) && field?.patchStrategy === 'merge') {
-      const lists = { previous: Array.isArray(before) ? before : [], desired: value, live: current };
+      const lists = {
+        previous: Array.isArray(before) ? before : [],
+        desired: value,
+        live: current,
+      };
       const diffList = field.patchMergeKey === '' ? diffScalarList : diffKeyedList;
       Object.assign(patch, diffList(name, lists, field));
     } else if (value === null && type === undefined) {
@@ -52,7 +56,11 @@ const isEmpty = (map: JsonObject): boolean => Object.keys(map).length === 0;
 const keysWithValues = (map: JsonObject): string[] =>
   Object.keys(map).filter((key) => map[key] !== null && map[key] !== undefined);
 
-function diffMap(maps: Versions<JsonObject>, type: Type | undefined, retainsKeys = false): JsonObject {
+function diffMap(
+  maps: Versions<JsonObject>,
+  type: Type | undefined,
+  retainsKeys = false,
+): JsonObject {
   const patch = createThreeWayPatch(maps, type);
   const retained = retainsKeys ? keysWithValues(maps.desired) : [];
   if (retained.length === 0) return patch;
@@ -97,12 +105,20 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   const lostOccurrence = [...desired].some(
     ([id, items]) => items.length < (previous.get(id)?.length ?? 0),
   );
-  const isInOrder = equalJson(lists.desired.map((item) => keyOf(item) ?? null), lists.live.map((item) => keyOf(item) ?? null));
+  const isInOrder = equalJson(
+    lists.desired.map((item) => keyOf(item) ?? null),
+    lists.live.map((item) => keyOf(item) ?? null),
+  );
   if (changed.length + removedKeys.length === 0 && isInOrder) return {};
 
   // A merge key cannot address one of several items that share it, such as port 53 for TCP and for
   // UDP. Merging would change or delete the wrong item, so the whole list is replaced.
-  if (lostOccurrence || changed.some(({ id }) => isAmbiguous(id)) || desired.has(undefined) || live.has(undefined)) {
+  if (
+    lostOccurrence ||
+    changed.some(({ id }) => isAmbiguous(id)) ||
+    desired.has(undefined) ||
+    live.has(undefined)
+  ) {
     const merged = pairs.map(({ item, current, change }) =>
       current === undefined ? item : atOnce(applyStrategicMergePatch(current, change, itemType)),
     );
@@ -115,7 +131,9 @@ function diffKeyedList(name: string, lists: Versions<Json[]>, field: Field): Jso
   }
 
   const items = [
-    ...changed.map(({ id, item, change }) => (change === undefined ? item : { ...change, [key]: id })),
+    ...changed.map(({ id, item, change }) =>
+      change === undefined ? item : { ...change, [key]: id },
+    ),
     ...removedKeys.flatMap((id) => (id === undefined ? [] : [{ $patch: 'delete', [key]: id }])),
   ];
   const patch: JsonObject = items.length > 0 ? { [name]: items } : {};

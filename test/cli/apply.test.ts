@@ -38,9 +38,15 @@ const widget = (spec: object, metadata: object = {}) => ({
 
 describe('apply -f', () => {
   it('reads repeated and comma-separated paths, and a file with a comma in its name', async () => {
-    const [a, b, c] = await Promise.all(['a', 'b', 'c'].map((name) => cli.write(name, configMap(name))));
-    expect((await cli.run('apply', '-f', a, '-f', `${b},${c}`)).stdout).toBe(created('a', 'b', 'c'));
-    expect((await cli.run('apply', '-f', await cli.write('d,e', configMap('d')))).stdout).toBe(created('d'));
+    const [a, b, c] = await Promise.all(
+      ['a', 'b', 'c'].map((name) => cli.write(name, configMap(name))),
+    );
+    expect((await cli.run('apply', '-f', a, '-f', `${b},${c}`)).stdout).toBe(
+      created('a', 'b', 'c'),
+    );
+    expect((await cli.run('apply', '-f', await cli.write('d,e', configMap('d')))).stdout).toBe(
+      created('d'),
+    );
   });
 
   it('reads subdirectories only with -R', async () => {
@@ -48,7 +54,9 @@ describe('apply -f', () => {
     await cli.write('tree/notes.txt', 'not a manifest');
     await cli.write('tree/sub.yaml/b.json', configMap('b'));
     expect((await cli.run('apply', '-f', directory)).stdout).toBe(created('a'));
-    expect((await cli.run('apply', '-Rf', directory)).stdout).toBe(`configmap/a unchanged\n${created('b')}`);
+    expect((await cli.run('apply', '-Rf', directory)).stdout).toBe(
+      `configmap/a unchanged\n${created('b')}`,
+    );
   });
 
   it('reads a URL', async () => {
@@ -67,7 +75,9 @@ describe('apply -f', () => {
 
   it('skips an invalid file whole and applies the others', async () => {
     const invalid = await cli.write('invalid.yaml', configMap('a'), 'replicas: 3');
-    expect(await cli.run('apply', '-f', invalid, '-f', await cli.write('b', configMap('b')))).toEqual({
+    expect(
+      await cli.run('apply', '-f', invalid, '-f', await cli.write('b', configMap('b'))),
+    ).toEqual({
       code: 1,
       stdout: created('b'),
       stderr: expect.stringContaining('invalid.yaml, document 2, line 3: apiVersion not set'),
@@ -76,7 +86,11 @@ describe('apply -f', () => {
 
   it('flattens lists, and gives items the kind of a typed list', async () => {
     const typed = { apiVersion: 'v1', kind: 'ConfigMapList', items: [{ metadata: { name: 'a' } }] };
-    const file = await cli.write('lists.yaml', typed, { apiVersion: 'v1', kind: 'List', items: [configMap('b')] });
+    const file = await cli.write('lists.yaml', typed, {
+      apiVersion: 'v1',
+      kind: 'List',
+      items: [configMap('b')],
+    });
     expect((await cli.run('apply', '-f', file)).stdout).toBe(created('a', 'b'));
   });
 
@@ -89,13 +103,23 @@ describe('apply -f', () => {
     const typo = { ...configMap('a'), dat: {} };
     const stderr = expect.stringContaining('unknown field "dat"');
     expect(await cli.apply(typo)).toEqual({ code: 1, stdout: '', stderr });
-    expect(await cli.apply(typo, '--validate=warn')).toEqual({ code: 0, stdout: created('a'), stderr });
+    expect(await cli.apply(typo, '--validate=warn')).toEqual({
+      code: 0,
+      stdout: created('a'),
+      stderr,
+    });
   });
 });
 
 describe('a set with its own Namespace and CRD', () => {
-  const pod = { ...deployment({}).spec.template, apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p', namespace: 'team' } };
-  const write = () => cli.write('set.yaml', pod, widget({}, { namespace: 'team' }), widgets, namespace('team'));
+  const pod = {
+    ...deployment({}).spec.template,
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'p', namespace: 'team' },
+  };
+  const write = () =>
+    cli.write('set.yaml', pod, widget({}, { namespace: 'team' }), widgets, namespace('team'));
 
   it('is applied and deleted in any order', async () => {
     expect(await cli.run('apply', '-f', await write())).toEqual({
@@ -122,11 +146,22 @@ describe('a set with its own Namespace and CRD', () => {
   it('can add a field to the CRD and use it', async () => {
     const withSchema = (spec: object) => {
       const schema = { openAPIV3Schema: { type: 'object', properties: { spec } } };
-      return { ...widgets, spec: { ...widgets.spec, versions: [{ ...widgets.spec.versions[0], schema }] } };
+      return {
+        ...widgets,
+        spec: { ...widgets.spec, versions: [{ ...widgets.spec.versions[0], schema }] },
+      };
     };
-    await cli.run('apply', '-f', await cli.write('v1.yaml', withSchema({ type: 'object' }), widget({})));
+    await cli.run(
+      'apply',
+      '-f',
+      await cli.write('v1.yaml', withSchema({ type: 'object' }), widget({})),
+    );
     const sized = withSchema({ type: 'object', properties: { size: { type: 'integer' } } });
-    const result = await cli.run('apply', '-f', await cli.write('v2.yaml', widget({ size: 1 }), sized));
+    const result = await cli.run(
+      'apply',
+      '-f',
+      await cli.write('v2.yaml', widget({ size: 1 }), sized),
+    );
     expect(result).toMatchObject({ code: 0, stderr: '' });
   });
 });
@@ -165,12 +200,16 @@ describe('client-side apply', () => {
       ),
       deployment({ env: [], ports: [{ containerPort: 80 }] }),
     ];
-    const files = await Promise.all(versions.map((manifest, index) => cli.write(`${index}.yaml`, manifest)));
+    const files = await Promise.all(
+      versions.map((manifest, index) => cli.write(`${index}.yaml`, manifest)),
+    );
     const kubectl = await Kubectl.find(cli.kubeconfigPath(), dirname(files[0]));
     const history = async (usesKubectl: (index: number) => boolean) => {
       const states = [];
       for (const [index, file] of files.entries()) {
-        const { stdout } = await (usesKubectl(index) ? kubectl.run(['apply', '-f', file]) : cli.run('apply', '-f', file));
+        const { stdout } = await (usesKubectl(index)
+          ? kubectl.run(['apply', '-f', file])
+          : cli.run('apply', '-f', file));
         const { metadata, spec } = await cli.client().get(versions[0]);
         states.push({ stdout, spec, annotation: metadata.annotations[lastApplied] });
       }
@@ -184,7 +223,11 @@ describe('client-side apply', () => {
 
   it('keeps repeated env names, and changes or removes the right one', async () => {
     await cli.apply(deployment({ env: env('A=1', 'B=2', 'A=3') }));
-    for (const pairs of [['A=1', 'B=2', 'A=4'], ['A=1', 'B=2'], ['A=1', 'A=5']]) {
+    for (const pairs of [
+      ['A=1', 'B=2', 'A=4'],
+      ['A=1', 'B=2'],
+      ['A=1', 'A=5'],
+    ]) {
       await cli.apply(deployment({ env: env(...pairs) }));
       expect((await containerOf()).env).toEqual(env(...pairs));
       expect((await cli.apply(deployment({ env: env(...pairs) }))).stdout).toContain('unchanged');
@@ -196,7 +239,9 @@ describe('client-side apply', () => {
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { name: 'dns' },
-      spec: { ports: protocols.map((protocol) => ({ name: protocol.toLowerCase(), port: 53, protocol })) },
+      spec: {
+        ports: protocols.map((protocol) => ({ name: protocol.toLowerCase(), port: 53, protocol })),
+      },
     });
     for (const manifest of [service('TCP'), service('TCP', 'UDP'), service('UDP')]) {
       expect((await cli.apply(manifest)).stderr).toBe('');
@@ -205,13 +250,22 @@ describe('client-side apply', () => {
   });
 
   it('merges finalizers, and replaces the lists of a custom resource', async () => {
-    await cli.run('apply', '-f', await cli.write('crd.yaml', widgets, widget({ a: 1, list: [1, 2] })));
+    await cli.run(
+      'apply',
+      '-f',
+      await cli.write('crd.yaml', widgets, widget({ a: 1, list: [1, 2] })),
+    );
     await cli.apply(widget({ list: [2] }));
     expect((await cli.client().get(widget({})))['spec']).toEqual({ list: [2] });
     await cli.apply(configMap('a', {}, { finalizers: ['x.test/a'] }));
-    await cli.client().patch(configMap('a'), { metadata: { finalizers: ['x.test/a', 'x.test/other'] } });
+    await cli
+      .client()
+      .patch(configMap('a'), { metadata: { finalizers: ['x.test/a', 'x.test/other'] } });
     await cli.apply(configMap('a', {}, { finalizers: ['x.test/b'] }));
-    expect((await cli.client().get(configMap('a'))).metadata.finalizers).toEqual(['x.test/b', 'x.test/other']);
+    expect((await cli.client().get(configMap('a'))).metadata.finalizers).toEqual([
+      'x.test/b',
+      'x.test/other',
+    ]);
   });
 
   it('applies an object that is too large for the annotation', async () => {
@@ -229,7 +283,10 @@ describe('server-side apply', () => {
   it('is implied by --field-manager and --force-conflicts', async () => {
     await cli.apply(configMap('a', { x: '1', y: '1' }));
     const other = [configMap('a', { x: '2' }), '--field-manager=other'] as const;
-    expect(await cli.apply(...other)).toMatchObject({ code: 1, stderr: expect.stringContaining('conflict with "frontdesk"') });
+    expect(await cli.apply(...other)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('conflict with "frontdesk"'),
+    });
     expect((await cli.apply(...other, '--force-conflicts')).code).toBe(0);
     expect(await dataOf('a')).toEqual({ x: '2', y: '1' });
   });
@@ -245,10 +302,20 @@ describe('server-side apply', () => {
 
   it('is followed by a plain apply that removes only the fields of the manager frontdesk', async () => {
     const first = deployment({ env: env('A=1', 'B=2'), args: ['x'] });
-    await cli.client().apply({ ...first, metadata: { name: 'web', labels: { own: 'x' } } }, { fieldManager: 'frontdesk' });
-    await cli.client().patch(first, { metadata: { labels: { other: 'y' } } }, { fieldManager: 'other' });
+    await cli
+      .client()
+      .apply(
+        { ...first, metadata: { name: 'web', labels: { own: 'x' } } },
+        { fieldManager: 'frontdesk' },
+      );
+    await cli
+      .client()
+      .patch(first, { metadata: { labels: { other: 'y' } } }, { fieldManager: 'other' });
     const second = deployment({ env: env('B=3', 'B=4') });
-    expect(await cli.apply(second)).toMatchObject({ code: 0, stdout: 'deployment.apps/web configured\n' });
+    expect(await cli.apply(second)).toMatchObject({
+      code: 0,
+      stdout: 'deployment.apps/web configured\n',
+    });
     expect((await cli.client().get(first)).metadata.labels).toEqual({ other: 'y' });
     expect(await containerOf()).not.toHaveProperty('args');
     expect((await containerOf()).env).toEqual(env('B=3', 'B=4'));

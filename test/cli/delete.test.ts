@@ -25,7 +25,10 @@ it.each([
   ['client', 'configmap/a deleted (dry run)\n'],
   ['server', 'configmap/a deleted (server dry run)\n'],
 ])('delete --dry-run=%s deletes nothing', async (mode, stdout) => {
-  expect(await cli.run('delete', 'cm', 'a', `--dry-run=${mode}`)).toMatchObject({ code: 0, stdout });
+  expect(await cli.run('delete', 'cm', 'a', `--dry-run=${mode}`)).toMatchObject({
+    code: 0,
+    stdout,
+  });
   expect(await remaining()).toEqual(['a', 'b']);
 });
 

@@ -6,7 +6,10 @@ import { describe, expect, it } from '@jest/globals';
 import { start } from '../support/cluster-in-process.js';
 import { configMap, input, namespace, useCli } from './in-process.js';
 
-const base = { crds: input('widget-crd.yaml'), objects: [namespace('team-a'), namespace('team-b')] };
+const base = {
+  crds: input('widget-crd.yaml'),
+  objects: [namespace('team-a'), namespace('team-b')],
+};
 const cli = useCli(base);
 
 const object = (apiVersion: string, kind: string, name: string, fields: object) => ({
@@ -25,7 +28,13 @@ const established = expect.objectContaining({ type: 'Established', status: 'True
 const accepted = Object.entries({
   'empty-ns.yaml': [plain],
   'placed.yaml': [configMap('placed', { k: 'v' }, { namespace: 'team-a' })],
-  'octal-0400.yaml': [pod({ volumes: expect.arrayContaining([{ name: 'key', secret: { secretName: 'key', defaultMode: 256 } }]) })],
+  'octal-0400.yaml': [
+    pod({
+      volumes: expect.arrayContaining([
+        { name: 'key', secret: { secretName: 'key', defaultMode: 256 } },
+      ]),
+    }),
+  ],
   'merge-cr.yaml': [widget({ large: { cpu: 1, memory: 2 } })],
   'bool-cr.yaml': [widget({ enabled: false, verbose: true })],
   'int64.json': [widget({ id: 1234567890123456789n })],
@@ -48,12 +57,15 @@ const booleanError = /env-yes\.yaml, document 1, line 1: .*cannot unmarshal bool
 describe('frontdesk', () => {
   it.each(accepted)('apply stores %s', async (file, objects) => {
     expect(await cli.run('apply', '-f', input(file))).toMatchObject({ code: 0, stderr: '' });
-    for (const expected of objects) expect(await cli.client().get(expected)).toMatchObject(expected);
+    for (const expected of objects)
+      expect(await cli.client().get(expected)).toMatchObject(expected);
   });
 
   it('apply establishes a CRD that has a status block', async () => {
     const gizmo = await cli.write('gizmo.yaml', object('demo.test/v1', 'Gizmo', 'g', {}));
-    expect(await cli.run('apply', '-f', gizmo, '-f', input('crd-status.yaml'))).toMatchObject({ code: 0 });
+    expect(await cli.run('apply', '-f', gizmo, '-f', input('crd-status.yaml'))).toMatchObject({
+      code: 0,
+    });
     expect(await cli.client().get(gizmos)).toMatchObject(gizmos);
   });
 
@@ -64,13 +76,17 @@ describe('frontdesk', () => {
 
   it('apply leaves a Service with a fixed node port unchanged', async () => {
     await cli.run('apply', '-f', input('nodeport.yaml'));
-    expect((await cli.run('apply', '-f', input('nodeport.yaml'))).stdout).toBe('service/web unchanged\n');
+    expect((await cli.run('apply', '-f', input('nodeport.yaml'))).stdout).toBe(
+      'service/web unchanged\n',
+    );
   });
 
   it.each(['json', 'yaml'])('get -o %s prints 64-bit integers exactly', async (format) => {
     await cli.run('apply', '-f', input('int64.json'));
     for (const target of ['widgets', 'widget/a'])
-      expect((await cli.run('get', target, '-o', format)).stdout).toMatch(/id"?: 1234567890123456789\n/);
+      expect((await cli.run('get', target, '-o', format)).stdout).toMatch(
+        /id"?: 1234567890123456789\n/,
+      );
   });
 
   it.each(['apply', 'delete'] as const)('%s rejects a namespace mismatch', async (command) => {
@@ -117,7 +133,8 @@ describe('frontdesk', () => {
 describe('startCluster', () => {
   it.each(accepted)('stores %s', async (file, objects) => {
     const cluster = await start({ ...base, objects: [input(file), ...base.objects] });
-    for (const expected of objects) expect(await cluster.client().get(expected)).toMatchObject(expected);
+    for (const expected of objects)
+      expect(await cluster.client().get(expected)).toMatchObject(expected);
   });
 
   it.each(['crds', 'objects'])('establishes a CRD with a status block in %s', async (option) => {
@@ -137,7 +154,9 @@ describe('startCluster', () => {
 
   it('leaves objects unchanged on a second start, and reset() restores them', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'frontdesk-restart-'));
-    const fixedIp = object('v1', 'Service', 'dns', { spec: { clusterIP: '10.0.0.53', ports: [{ port: 53 }] } });
+    const fixedIp = object('v1', 'Service', 'dns', {
+      spec: { clusterIP: '10.0.0.53', ports: [{ port: 53 }] },
+    });
     const env = ['1', '2'].map((value) => ({ name: 'A', value }));
     const repeated = { ...pod({ containers: [{ name: 'c', image: 'i', env }] }), status: {} };
     const options = {
