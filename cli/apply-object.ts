@@ -59,7 +59,7 @@ export async function applyClientSide(
     // Only managedFields record what that apply set, so the server removes the dropped fields.
     live = (await endpoint.patch('apply', forServerSide(configuration), { force: true })) ?? live;
   }
-  const change = createApplyPatch(lastAppliedOf(live), desired, live);
+  const change = createApplyPatch(lastAppliedOf(live), rebased(desired, before, live), live);
   if (change === undefined)
     return contentOf(live) === contentOf(before) ? 'unchanged' : 'configured';
   await endpoint.patch(change.type, change.patch);
@@ -88,27 +88,33 @@ export async function applyServerSide(
     return 'configured';
   }
   const managers = adoptsFromKubectl ? [fieldManager, kubectlManager] : [fieldManager];
-  const isAdopted = live !== undefined && (await adoptClientSideFields(endpoint, live, managers));
-  // A dry run does not store the adoption, so the adopted fields would still conflict.
-  const applied = await endpoint.patch('apply', manifest, {
-    force: force || (isAdopted && dryRun !== 'none'),
+  if (live === undefined) {
+    await endpoint.patch('apply', manifest, { force });
+    return 'created';
+  }
+  const adopted = await adoptClientSideFields(endpoint, live, managers);
+  const applied = await endpoint.patch('apply', rebased(manifest, live, adopted ?? live), {
+    // A dry run does not store the adoption, so the adopted fields would still conflict.
+    force: force || (adopted !== undefined && dryRun !== 'none'),
   });
-  if (live === undefined) return 'created';
   return applied !== undefined && contentOf(applied) === contentOf(live)
     ? 'unchanged'
     : 'configured';
 }
 
-/** Moves the fields that `managers` set by client-side apply to this manager's Apply entry. */
+/**
+ * Moves the fields that `managers` set by client-side apply to this manager's Apply entry. Resolves
+ * to undefined if no request was sent.
+ */
 async function adoptClientSideFields(
   endpoint: ObjectEndpoint,
   live: KubeObject,
   managers: readonly string[],
-): Promise<boolean> {
+): Promise<KubeObject | undefined> {
   const { fieldManager } = endpoint.options;
   const { managedFields = [], resourceVersion } = live.metadata;
   const updates = managers.flatMap((name) => entriesOf(live, name, 'Update'));
-  if (!updates.some(ownsLastApplied)) return false;
+  if (!updates.some(ownsLastApplied)) return undefined;
   const adopted = [...entriesOf(live, fieldManager, 'Apply'), ...updates];
   const entry = {
     ...adopted[0],
@@ -117,10 +123,17 @@ async function adoptClientSideFields(
     fieldsV1: toFieldsV1(unionOf(adopted.map(({ fieldsV1 }) => readFieldSet(fieldsV1)))),
   };
   const others = managedFields.filter((other) => !adopted.includes(other));
-  await endpoint.patch('merge', {
+  return endpoint.patch('merge', {
     metadata: { resourceVersion, managedFields: [entry, ...others] },
   });
-  return true;
+}
+
+/** Keeps a manifest's resourceVersion precondition valid across a write of this command's own. */
+function rebased(manifest: KubeObject, before: KubeObject, after: KubeObject): KubeObject {
+  const { resourceVersion } = after.metadata;
+  if (resourceVersion === undefined) return manifest;
+  if (manifest.metadata.resourceVersion !== before.metadata.resourceVersion) return manifest;
+  return { ...manifest, metadata: { ...manifest.metadata, resourceVersion } };
 }
 
 const entriesOf = (

@@ -1,6 +1,5 @@
-// Prints meta.k8s.io Tables in columns, as kubectl does: three blanks between, upper-case headings. What follows a first table
-// (a watch's rows) keeps to its columns.
-
+// Prints meta.k8s.io Tables in columns, as kubectl does. The rows of a watch keep the column widths
+// of the rows before them.
 import { printable } from './printable.js';
 
 export interface Table {
@@ -11,38 +10,38 @@ export interface Table {
   }[];
 }
 
-export interface TableLook {
-  /** Also columns of priority > 0. */
+export interface TableOptions {
+  /** Includes the columns with a priority above 0. */
   readonly wide: boolean;
-  /** A first column with each row's namespace. */
+  /** Adds a NAMESPACE column. */
   readonly namespaces: boolean;
-  /** A first column with what happened: a watch event's type. */
+  /** Adds an EVENT column with the type of the watch event. */
   readonly events: boolean;
-  /** More rows will come, of lengths that nobody knows yet. */
+  /** More rows will follow, so the columns start with spare width. */
   readonly grows: boolean;
 }
 
-/** What most names and cells fit into. */
+/** Most names and cells fit into these widths. */
 const growingWidths = { NAMESPACE: 16, NAME: 32, other: 8 } as const;
 
 export class TablePrinter {
-  readonly #look: TableLook;
-  /** Of the first table: later ones may come without. */
+  readonly #options: TableOptions;
+  /** Only the first Table of a watch is sure to have column definitions. */
   #columns: Table['columnDefinitions'] = [];
   readonly #widths: number[] = [];
 
-  constructor(look: TableLook) {
-    this.#look = look;
+  constructor(options: TableOptions) {
+    this.#options = options;
   }
 
-  /** The text of a table's rows, below a heading if it is the first. `event`: what happened to them. */
+  /** Formats the rows. The first call also returns the heading. */
   print(table: Table, event = ''): string {
     const isFirst = this.#columns.length === 0;
     if (isFirst) this.#columns = table.columnDefinitions;
     const shown = this.#columns
       .map((column, index) => ({ ...column, index }))
-      .filter(({ priority }) => priority === 0 || this.#look.wide);
-    const { events, namespaces } = this.#look;
+      .filter(({ priority }) => priority === 0 || this.#options.wide);
+    const { events, namespaces } = this.#options;
     const heading = [
       ...(events ? ['EVENT'] : []),
       ...(namespaces ? ['NAMESPACE'] : []),
@@ -53,7 +52,7 @@ export class TablePrinter {
       ...(namespaces ? [object?.metadata?.namespace ?? ''] : []),
       ...shown.map(({ index }) => cellText(cells[index])),
     ]);
-    if (isFirst && this.#look.grows) this.#widths.push(...heading.map(growingWidth));
+    if (isFirst && this.#options.grows) this.#widths.push(...heading.map(growingWidth));
     return this.#inColumns(isFirst ? [heading, ...rows] : rows);
   }
 

@@ -300,6 +300,17 @@ describe('server-side apply', () => {
     }
   });
 
+  it('accepts an edited export across changes of mode, unless it is stale', async () => {
+    await cli.apply(configMap('a', { x: '0' }), '--server-side');
+    for (const [index, flags] of [[], ['--server-side']].entries()) {
+      const exported = JSON.parse((await cli.run('get', 'cm/a', '-o', 'json')).stdout);
+      const data = { x: `edit ${index}` };
+      expect((await cli.apply({ ...exported, data }, ...flags)).stderr).toBe('');
+      expect((await cli.apply({ ...exported, data: {} }, ...flags)).stderr).toContain('Conflict');
+      expect(await dataOf('a')).toEqual(data);
+    }
+  });
+
   it('is followed by a plain apply that removes only the fields of the manager frontdesk', async () => {
     const first = deployment({ env: env('A=1', 'B=2'), args: ['x'] });
     await cli

@@ -152,7 +152,14 @@ describe('startCluster', () => {
     expect(items.filter(({ metadata }) => metadata.name.startsWith('run-'))).toHaveLength(1);
   });
 
-  it('leaves objects unchanged on a second start, and reset() restores them', async () => {
+  it('restores a Service with a fixed node port on reset()', async () => {
+    const cluster = await start({ objects: input('nodeport.yaml') });
+    await cluster.client().delete(nodePort);
+    await cluster.reset();
+    expect(await cluster.client().get(nodePort)).toMatchObject(nodePort);
+  });
+
+  it('leaves objects unchanged on a second start', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'frontdesk-restart-'));
     const fixedIp = object('v1', 'Service', 'dns', {
       spec: { clusterIP: '10.0.0.53', ports: [{ port: 53 }] },
@@ -175,9 +182,6 @@ describe('startCluster', () => {
     const before = await read(first);
     await first.stop();
     const second = await start(options);
-    expect(await read(second)).toEqual(before);
-    await second.client().delete(nodePort);
-    await second.reset();
     expect(await read(second)).toEqual(before);
     await second.stop();
     await rm(dataDir, { recursive: true });
