@@ -1,12 +1,14 @@
 // `frontdesk open PATH` serves an etcd snapshot or data directory as a read-only Kubernetes API.
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { Log } from '../apiserver/cluster/log.js';
 import { startBackupServer } from '../apiserver/cluster/past/backup-server.js';
 import { KubeconfigFile } from '../apiserver/cluster/trust/kubeconfig-file.js';
 import { must, parseArguments, UsageError } from '../apiserver/flags/flag-table.js';
 import { shellWord } from '../apiserver/object/shell-word.js';
 import { detectRoot } from '../apiserver/storage/detect-layout.js';
 import { summarizeKeys } from '../apiserver/storage/key-summary.js';
+import { UnreadableValue } from '../apiserver/storage/value-notes.js';
 import { openBackup } from '../store/index.js';
 import { openFlags } from './open-flags.js';
 import { stopInTime, untilTold } from './signals.js';
@@ -43,7 +45,7 @@ export async function open(argv: readonly string[]): Promise<number> {
         `${path} has no Kubernetes objects under ${keyRoot}/; name another prefix with --etcd-prefix`,
       );
     const port = must(flags, 'secure-port');
-    const options = { port, keyRoot, encryptionConfigFile, log: logLine };
+    const options = { port, keyRoot, encryptionConfigFile, log };
     const server = await startBackupServer(store, options);
     try {
       const stopped = Promise.race([
@@ -69,6 +71,11 @@ export async function open(argv: readonly string[]): Promise<number> {
   }
   return 0;
 }
+
+/** The client has already been told about a value that cannot be decoded. */
+const log: Log = (message, fields, error) => {
+  if (!(error instanceof UnreadableValue)) logLine(message, fields, error);
+};
 
 function warn(message: string): void {
   process.stderr.write(`Warning: ${message}\n`);

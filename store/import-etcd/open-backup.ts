@@ -13,7 +13,9 @@ import type { KeyValueStore } from '../kv.js';
 import { LocalStore } from '../state/local-store.js';
 import { rowKey } from '../state/revision.js';
 import { StateMachine } from '../state/state-machine.js';
+import type { Tables } from '../state/tables/tables.js';
 import { isBbolt, requireUnused } from './adopt.js';
+import { copyOwnTables } from './copy-own-tables.js';
 import { countUnappliedWrites } from './etcd-member.js';
 import { FileTables } from './file-tables.js';
 
@@ -30,6 +32,24 @@ export interface OpenBackupOptions {
 /** @throws BackupRefused for a file of another kind or a running etcd, and BackupDamaged. */
 export async function openBackup(options: OpenBackupOptions): Promise<KeyValueStore> {
   const { path, member } = findDatabase(options.path);
+  const tables =
+    member !== undefined && hasMagic(headOf(path), 24, lmdbMagic)
+      ? await copyOwnTables(member, options.onWarning)
+      : await openEtcdTables(path, member, options);
+  try {
+    const machine = await StateMachine.load(tables, { clock: systemClock, quotaBytes: Infinity });
+    return new LocalStore(machine, systemClock);
+  } catch (error) {
+    await tables.close();
+    throw error;
+  }
+}
+
+async function openEtcdTables(
+  path: string,
+  member: string | undefined,
+  options: OpenBackupOptions,
+): Promise<Tables> {
   requireBbolt(path);
   requireUnused(path);
   const source = openFile(path);
@@ -37,7 +57,7 @@ export async function openBackup(options: OpenBackupOptions): Promise<KeyValueSt
     if (source.sizeBytes % 512 !== 0 && !hasDigest(source) && !options.skipHashCheck)
       throw new BackupDamaged(
         path,
-        `it is truncated: ${source.sizeBytes} bytes are no whole pages`,
+        `it is truncated: ${source.sizeBytes} bytes are not a whole number of pages`,
       );
     const checksDigest = hasDigest(source) && !options.skipHashCheck;
     // The file is read once for the rows, once for the key index and once for the digest.
@@ -47,8 +67,7 @@ export async function openBackup(options: OpenBackupOptions): Promise<KeyValueSt
     const tables = new FileTables(counted);
     await loadRows(tables, openBbolt(bodyOf(tables.source)), path);
     if (member !== undefined) checkLog(member, source, options.onWarning);
-    const machine = await StateMachine.load(tables, { clock: systemClock, quotaBytes: Infinity });
-    return new LocalStore(machine, systemClock);
+    return tables;
   } catch (error) {
     source.close();
     throw error;
@@ -63,27 +82,34 @@ function findDatabase(path: string): { readonly path: string; readonly member?: 
   return { path: join(member, 'snap', 'db'), member };
 }
 
+function headOf(path: string): Buffer {
+  const source = openFile(path);
+  try {
+    return source.read(0, Math.min(source.sizeBytes, 512));
+  } finally {
+    source.close();
+  }
+}
+
+const hasMagic = (head: Buffer, offset: number, magic: string): boolean =>
+  head.toString('hex', offset, offset + magic.length / 2) === magic;
+
+const lmdbMagic = 'dec0efbe';
+
 /** Files that are mistaken for a snapshot, by the offset and the hexadecimal value of a marker. */
 const otherFormats: readonly (readonly [offset: number, magic: string, advice: string])[] = [
   [0, '1f8b', 'it is compressed with gzip; decompress it first'],
   [0, '504b0304', 'it is a zip archive; extract it first'],
   [257, '7573746172', 'it is a tar archive; extract it first'],
   [0, '53514c697465', 'it is an SQLite database'],
-  [
-    24,
-    'dec0efbe',
-    'it belongs to a frontdesk data directory; use "frontdesk serve --data-dir", or open the output of "frontdesk snapshot save"',
-  ],
+  [24, lmdbMagic, 'it is the database of a frontdesk data directory; name that directory'],
 ];
 
 function requireBbolt(path: string): void {
   if (isBbolt(path)) return;
-  const source = openFile(path);
-  const head = source.read(0, Math.min(source.sizeBytes, 512));
-  source.close();
+  const head = headOf(path);
   const [, , advice = head.length === 0 ? 'it is empty' : 'it has no bbolt header'] =
-    otherFormats.find(([at, magic]) => head.toString('hex', at, at + magic.length / 2) === magic) ??
-    [];
+    otherFormats.find(([at, magic]) => hasMagic(head, at, magic)) ?? [];
   throw new BackupRefused(`${path} is not an etcd snapshot: ${advice}`);
 }
 

@@ -3,6 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { child } from '../../apiserver/kinds/rules/fields.js';
 import type { KubeObject } from '../../apiserver/object/kube-object.js';
 import { bodyOf, encodeObject } from '../../apiserver/types/protobuf-encode.js';
 import { realCluster, writeSnapshot } from '../support/etcd-snapshot.js';
@@ -12,9 +13,11 @@ const count = Number(process.argv[2] ?? 100_000);
 const goal = { seconds: 15, mebibytes: 1536 };
 
 function* pods(): Generator<[string, Uint8Array]> {
-  const recorded = realCluster.lists()['/api/v1/pods'] as KubeObject[];
-  const pod = recorded.find(({ metadata }) => metadata.generateName?.startsWith('web-'))!;
-  const metadata = { ...pod.metadata, name: 'pod-0000000', namespace: 'ns-000' };
+  // A recorded ReplicaSet supplies the spec and managed fields of a realistic size.
+  const lists = realCluster.lists() as Record<string, KubeObject[]>;
+  const owner = lists['/apis/apps/v1/replicasets']![0]!;
+  const pod = { ...lists['/api/v1/pods']!.at(-1), spec: child(owner, 'spec', 'template', 'spec')! };
+  const metadata = { ...owner.metadata, name: 'pod-0000000', namespace: 'ns-000' };
   const template = Buffer.from(
     bodyOf(encodeObject({ ...pod, apiVersion: 'v1', kind: 'Pod', metadata })!),
   );

@@ -4,6 +4,7 @@
 import { ApiError, gone, internalError } from '../../object/api-error.js';
 import type { ReplayVisitor } from '../store-replay.js';
 import type { Slices } from '../slices.js';
+import { UnreadableValue } from '../value-notes.js';
 import { frame, type Change, type History, type Seen } from './history.js';
 import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
 import type { Clock, Tracer } from '../../../store/index.js';
@@ -95,6 +96,15 @@ export class Watcher {
   /** Who is not live comes to it in the history. */
   offer(change: Change): void {
     if (!this.isLive || this.isSeen(change)) return;
+    try {
+      this.offerLive(change);
+    } catch (error) {
+      if (!(error instanceof UnreadableValue)) throw error;
+      this.fail(error);
+    }
+  }
+
+  private offerLive(change: Change): void {
     const { slices, history } = this.cache;
     const { selects } = this.options;
     // Thousands may watch one kind: who finds the turn full comes to the change in the history.
@@ -129,14 +139,19 @@ export class Watcher {
 
   private run(work: () => Promise<void>): void {
     work().catch((error: unknown) => {
-      if (this.isStopped) return;
-      const { message } = error instanceof Error ? error : { message: String(error) };
-      const failure = error instanceof ApiError ? error : internalError(message, error);
-      this.sink.send([errorFrame(failure.toStatus())]);
-      if (this.id !== undefined)
-        this.cache.trace.mark?.('answered', { id: this.id, code: failure.code, message });
-      this.end();
+      this.fail(error);
     });
+  }
+
+  /** Ends the watch with an ERROR event. */
+  private fail(error: unknown): void {
+    if (this.isStopped) return;
+    const { message } = error instanceof Error ? error : { message: String(error) };
+    const failure = error instanceof ApiError ? error : internalError(message, error);
+    this.sink.send([errorFrame(failure.toStatus())]);
+    if (this.id !== undefined)
+      this.cache.trace.mark?.('answered', { id: this.id, code: failure.code, message });
+    this.end();
   }
 
   private isSeen({ revision }: Change): boolean {
@@ -199,7 +214,8 @@ export class Watcher {
         this.place = history.placeAfter(reached);
         return 'stop';
       });
-    } catch {
+    } catch (error) {
+      if (error instanceof UnreadableValue) throw error;
       // Compacted, or the store is gone: either way the client has to list again.
       throw gone(`too old resource version: ${revision} (${history.startRevision})`);
     }

@@ -1,0 +1,58 @@
+// Reads frontdesk's own data directory as a backup. LMDB writes to the files that it opens, so it
+// is given a temporary copy.
+import { once } from 'node:events';
+import fs from 'node:fs';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { BackupRefused } from '../backup/damage.js';
+import { openLmdbTables } from '../state/tables/lmdb-tables.js';
+import type { Tables } from '../state/tables/tables.js';
+
+/**
+ * The copy is removed when the process exits, and at once where open files can be removed.
+ * @param member the `member` directory
+ */
+export async function copyOwnTables(
+  member: string,
+  warn: (message: string) => void,
+): Promise<Tables> {
+  const dataDir = dirname(member);
+  // A running server listens on its lock socket, and one that stops cleanly removes it.
+  const locks = fs.readdirSync(dataDir).filter((name) => /^lock-[0-9a-f]{16}$/.test(name));
+  for (const name of locks)
+    if (await isListening(dataDir, name))
+      throw new BackupRefused(`${dataDir} is in use by a running frontdesk: stop it first`);
+  if (locks.length > 0) warn('frontdesk did not stop cleanly: its last writes may not be shown');
+  const copy = fs.mkdtempSync(join(tmpdir(), 'frontdesk-open-'));
+  const remove = (): void => {
+    try {
+      fs.rmSync(copy, { recursive: true, force: true });
+    } catch {
+      // Windows does not remove a file that is open.
+    }
+  };
+  try {
+    fs.cpSync(join(member, 'snap'), copy, { recursive: true, mode: fs.constants.COPYFILE_FICLONE });
+    return await openLmdbTables(copy, { waitsForDisk: false });
+  } finally {
+    remove();
+    if (fs.existsSync(copy)) process.once('exit', remove);
+  }
+}
+
+async function isListening(directory: string, name: string): Promise<boolean> {
+  const fd = fs.openSync(directory, 'r');
+  // The path of a socket is limited to 107 bytes.
+  const short = `/proc/self/fd/${fd}`;
+  const socket = connect(join(fs.existsSync(short) ? short : directory, name));
+  try {
+    await once(socket, 'connect');
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+    fs.closeSync(fd);
+  }
+}
