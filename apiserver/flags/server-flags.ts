@@ -60,7 +60,7 @@ export const flags = {
   'storage-layout': {
     value: 'NAME',
     fallback: 'frontdesk',
-    help: 'how keys are made: frontdesk, or kubernetes as in a real cluster',
+    help: 'key layout of a new store: frontdesk or kubernetes; that of an existing store is detected',
     parse: oneOf('frontdesk', 'kubernetes'),
   },
   ...etcdFlags,

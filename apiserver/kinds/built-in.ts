@@ -114,7 +114,6 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
       // Most beta versions differ from the stable one only in their name.
       upgrade: kind.upgrade ?? ((object) => object),
       ...(conversion === undefined ? {} : { conversion: withStoredZeros(conversion) }),
-      ...(kind.repair === undefined ? {} : { repair: kind.repair }),
       ...(withoutZeros.has(row.kind)
         ? {}
         : {

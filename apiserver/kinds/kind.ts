@@ -19,7 +19,7 @@ type RowFacts = Pick<
 >;
 
 export interface Kind
-  extends Strategy, Partial<RowFacts>, Pick<StorageRow, 'conversion' | 'repair' | 'upgrade'> {
+  extends Strategy, Partial<RowFacts>, Pick<StorageRow, 'conversion' | 'upgrade'> {
   /** Beside metadata.name and metadata.namespace: each path with its value when absent, or what reads it. */
   readonly selectableFields?: Readonly<Record<string, string | ((object: JsonObject) => string)>>;
   /** Path below /registry in a real cluster, where it is not the plural. */

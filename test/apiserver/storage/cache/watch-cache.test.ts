@@ -94,6 +94,33 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       });
     };
 
+    it('ends only the watches that reach an undecodable value, and names its key', async () => {
+      const cache = caches.for(services);
+      const watch = async (namespace: string) => {
+        const events: string[] = [];
+        const start = await cache.prepareWatch({ type: 'now' }, { namespace, bookmarks: false });
+        start({
+          send: (sent) =>
+            events.push(...sent.map((it) => Buffer.from(it.object.bytes).toString())) > 0,
+          end: () => events.push('end'),
+        });
+        return events;
+      };
+      const [affected, other] = [await watch('shop'), await watch('default')];
+      const key = caches.layout.key(services, 'shop', 'bad');
+      const { revision } = await line.store.txn({
+        compare: [],
+        success: [{ type: 'put', key: Buffer.from(key), value: Buffer.from('k8s\0junk') }],
+        failure: [],
+      });
+      await caches.reached(revision);
+      expect(affected).toEqual([
+        expect.stringContaining(`unable to decode key \\"${key}\\"`),
+        'end',
+      ]);
+      expect(other).toEqual([]);
+    });
+
     it('shows what was written before a read, whenever it was loaded', async () => {
       await put('a');
       expect(await names()).toEqual(['a']);
