@@ -42,7 +42,7 @@ const clientFlags = {
     letter: 'o',
     value: 'FORM',
     fallback: undefined,
-    help: 'output format: table (the default), wide, yaml, json or name',
+    help: 'table (the default), wide, yaml, json or name',
     parse: oneOf('table', 'wide', 'yaml', 'json', 'name'),
   },
   filename: {
@@ -169,7 +169,7 @@ export type ClientArguments = Parsed<typeof clientFlags>;
 /** Store keys are not API objects, so the server has no table for them. */
 const outputOfKeys = {
   ...clientFlags.output,
-  help: 'output format: yaml or json; unset: two lines per key',
+  help: 'yaml or json; unset: two lines per key',
   parse: oneOf('yaml', 'json'),
 };
 

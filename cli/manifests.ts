@@ -76,7 +76,9 @@ async function download(url: string): Promise<Uint8Array> {
 }
 
 /** Returns the object's name. Throws if it is missing or cannot be part of a URL path. */
-export function nameOf({ metadata }: KubeObject): string {
+export function nameOf({ apiVersion, metadata }: KubeObject): string {
+  if (apiVersion.startsWith('kustomize.config.k8s.io/'))
+    throw new UsageError('a kustomization is not a manifest; render it with `kubectl kustomize`');
   const name = stringField(metadata.name, 'name');
   checkName(name);
   return name;

@@ -84,6 +84,14 @@ describe('apply -f', () => {
     });
   });
 
+  it('says how to apply a kustomization', async () => {
+    const result = await cli.apply({
+      apiVersion: 'kustomize.config.k8s.io/v1beta1',
+      kind: 'Kustomization',
+    });
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('kubectl kustomize') });
+  });
+
   it('flattens lists, and gives items the kind of a typed list', async () => {
     const typed = { apiVersion: 'v1', kind: 'ConfigMapList', items: [{ metadata: { name: 'a' } }] };
     const file = await cli.write('lists.yaml', typed, {
