@@ -1,4 +1,4 @@
-// frontdesk inspect: what the store holds, key by key: the teaching view of `etcdctl get /registry --prefix`.
+// `frontdesk inspect` shows the store's keys and values, like `etcdctl get /registry --prefix`.
 // --watch is in inspect-watch.ts.
 import { ApiClient } from './api-client.js';
 import { parseClientArguments, type ClientArguments } from './client-flags.js';

@@ -24,7 +24,7 @@ import { indentChunks, jsonReply, prefersPretty } from './answers/json-body.js';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-const keysMax = 10_000;
+const maxKeys = 10_000;
 const encryptionPrefix = /^k8s:enc:\w+:v\d+:[^:]*/;
 
 export interface InspectDeps {
@@ -62,8 +62,8 @@ async function answer(call: Call, deps: InspectDeps): Promise<Reply> {
 }
 
 /**
- * `{...head, name: [...]}`: what is shown of each row is made while the reader takes the answer. Ten thousand values at once would
- * hold up everybody for half a second.
+ * Returns `{...head, [name]: rows}`. Rows are formatted as the client reads the response, because
+ * formatting 10,000 values at once would block the event loop for half a second.
  */
 function inParts<Row>(
   call: Call,
@@ -124,7 +124,7 @@ function jsonLine(bytes: Uint8Array): string | undefined {
 }
 
 async function list(call: Call, deps: InspectDeps, prefix: Uint8Array): Promise<Reply> {
-  const limit = Math.min(Number(call.query.get('limit')) || keysMax, keysMax);
+  const limit = Math.min(Number(call.query.get('limit')) || maxKeys, maxKeys);
   const { revision, kvs, count } = await deps.store.range({
     key: prefix,
     end: prefixEnd(prefix),
@@ -140,7 +140,7 @@ interface PastEvent extends WatchEvent {
 const showPast = ({ type, revision, kv }: PastEvent, deps: InspectDeps): string =>
   `{"type":"${type}","revision":${revision}${type === 'put' ? `,"kv":${show(kv, deps)}` : ''}}`;
 
-/** A watch from the oldest revision kept, ended by the first mark that says everything up to now was sent. */
+/** Watches from the oldest retained revision until it reaches the current one. */
 async function history(call: Call, deps: InspectDeps, key: Uint8Array): Promise<Reply> {
   const { store } = deps;
   const { compactRevision, revision } = await store.status();
@@ -152,7 +152,7 @@ async function history(call: Call, deps: InspectDeps, key: Uint8Array): Promise<
   );
   for await (const batch of watch) {
     for (const event of batch.events) events.push({ ...event, revision: batch.revision });
-    if (batch.revision >= revision || events.length >= keysMax) break;
+    if (batch.revision >= revision || events.length >= maxKeys) break;
   }
   stop.abort();
   const head = { key: decoder.decode(key), revision, compactRevision };
@@ -196,7 +196,7 @@ async function pump(
       }
     }
   } catch (error) {
-    // The headers are out: the reason goes into the stream, as a watch of the API ends with an ERROR line.
+    // The headers have been sent, so the error is reported in the stream, as for an API watch.
     const status = error instanceof StoreError ? gone(error.message).toStatus() : undefined;
     if (status !== undefined) output.write(encoder.encode(`${JSON.stringify(status)}\n`));
   } finally {

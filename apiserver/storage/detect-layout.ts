@@ -30,7 +30,7 @@ export async function detectLayout(
 
 const defaultRoot = '/registry';
 
-/** Finds the `--etcd-prefix` of a cluster by its `default` Namespace. OpenShift, for one, has its own. */
+/** Finds a cluster's `--etcd-prefix` from the key of its `default` Namespace. */
 export async function detectRoot(store: KeyValueStore): Promise<string> {
   const suffix = '/namespaces/default';
   const usual = await store.range({ key: encodeKey(defaultRoot + suffix), countOnly: true });

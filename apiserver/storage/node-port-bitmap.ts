@@ -19,7 +19,7 @@ interface Bitmap {
 
 const keyOf = (root: string): string => `${root}/ranges/servicenodeports`;
 
-/** Returns undefined if there is no usable bitmap. kube-apiserver then rebuilds it from Services. */
+/** Returns undefined if the bitmap is missing or malformed. */
 async function readBitmap(store: KeyValueStore, root: string): Promise<Bitmap | undefined> {
   const [kv] = (await guarded(store.range({ key: encodeKey(keyOf(root)) }))).kvs;
   if (kv === undefined) return undefined;

@@ -1,5 +1,5 @@
-// What is known of a stored value beside its bytes, told by who read it out of an encrypted store (encryption/) to who makes
-// objects of it. By the bytes themselves: a value passes through many hands that have no business with this.
+// The encryption layer records here what the codec needs to know about a stored value. The notes
+// are keyed by the byte array, so the caches in between do not have to carry them.
 import { ApiError } from '../object/api-error.js';
 import type { KeyValue, KeyValueStore } from '../../store/index.js';
 
@@ -13,23 +13,23 @@ const unread = new WeakMap<Uint8Array, Unread>();
 
 export interface Unread {
   readonly why: string;
-  /** By the keys that there are now; undefined: they are the same. */
+  /** Decrypts with the current keys. Returns undefined if they have not changed. */
   readonly openAgain: () => Uint8Array | undefined;
 }
 
-/** It lies there in another way than it would be written now. */
+/** Marks a value that was not encrypted with the current write key. */
 export const noteDated = (value: Uint8Array): void => {
   dated.add(value);
 };
 
 export const isDated = (value: Uint8Array): boolean => dated.has(value);
 
-/** Nobody could decrypt it. */
+/** Marks a value that could not be decrypted. */
 export const noteUnread = (value: Uint8Array, note: Unread): void => {
   unread.set(value, note);
 };
 
-/** What nobody could decrypt may be readable by now: the keys may have been changed since. */
+/** Retries a failed decryption, because the keys may have been reloaded since. */
 export const asReadNow = (value: Uint8Array): Uint8Array => unread.get(value)?.openAgain() ?? value;
 
 /** A stored value cannot be decrypted or decoded. */
@@ -63,7 +63,7 @@ export function unreadable(value: Uint8Array, cause: unknown): UnreadableValue {
 export const namingKey = (error: unknown, key: string): unknown =>
   error instanceof UnreadableValue ? error.withKey(key) : error;
 
-/** Who reads it out of a store that knows no keys has most likely left out the flag. */
+/** An encrypted value without a note was read by a server that has no encryption configuration. */
 const encryptedMessage =
   'identity transformer tried to read encrypted data: --encryption-provider-config is not set';
 const encryptedPrefix = Buffer.from('k8s:enc:');
