@@ -63,7 +63,10 @@ function verbOf({ type, kv }: Change): Verb {
 export function describeFields(before: ShownKey | undefined, kv: ShownKey, room: number): string {
   if (before === undefined) return '(what it was before is compacted)';
   if (kv.value === undefined || before.value === undefined) return '(not JSON)';
-  const fields = changedFields(before.value, kv.value, fieldsMax + 1);
+  const changed = changedFields(before.value, kv.value, fieldsMax + 2);
+  // The annotation that apply maintains repeats the other changes.
+  const others = changed.filter(({ path }) => !path.includes('/last-applied-configuration'));
+  const fields = others.length > 0 ? others : changed;
   if (fields.length === 0) return '(no field changed)';
   // What the user changed comes first; the generation only counts it.
   const isCount = ({ path }: ChangedField): boolean => path === 'metadata.generation';

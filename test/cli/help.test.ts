@@ -35,7 +35,7 @@ describe('help', () => {
 
   it('names the forms of output that a command has, and no others', async () => {
     const { stdout } = await runCommand(['help', 'inspect']);
-    expect(stdout).toMatch(/--output FORM +yaml or json;/);
+    expect(stdout).toMatch(/--output FORM +output format: yaml or json;/);
     expect(await runCommand(['inspect', '-o', 'wide'])).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('yaml, json'),
