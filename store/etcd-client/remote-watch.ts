@@ -31,8 +31,8 @@ export interface WatchOwner {
 }
 
 /** Above these limits, the server-side watch is canceled until the consumer has caught up. */
-const queueBytesMax = 8 * 2 ** 20;
-const queueCountMax = 1_000;
+const maxQueueBytes = 8 * 2 ** 20;
+const maxQueueCount = 1_000;
 
 export class RemoteWatch {
   readonly query: WatchQuery;
@@ -47,9 +47,9 @@ export class RemoteWatch {
   #isParked = false;
   /** The range of the server-side watch, if it is wider than the query. */
   #covered: KeyRange | undefined;
-  /** What was delivered for the revision before `#next`, if anything was. */
+  /** The batch delivered for the revision before `#next`, if there was one. */
   #last: WatchBatch | undefined;
-  /** What the server must repeat first after a resumption. */
+  /** The batch that the server must repeat first after a resumption. */
   #expected: WatchBatch | undefined;
 
   constructor(query: WatchQuery, signal: AbortSignal, owner: WatchOwner) {
@@ -129,7 +129,7 @@ export class RemoteWatch {
       else passed = batch.revision;
     }
     if (passed + 1 === this.#next) this.#reportProgress(passed);
-    if (this.#queue.count <= queueCountMax && this.#queue.sizeBytes <= queueBytesMax) return;
+    if (this.#queue.count <= maxQueueCount && this.#queue.sizeBytes <= maxQueueBytes) return;
     this.#isParked = true;
     this.#owner.release(this);
   }

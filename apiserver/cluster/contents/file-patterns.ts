@@ -1,7 +1,7 @@
 // Finds manifest files by path, directory or glob. Node.js has a glob function only from version 22.
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 
 /** These directories hold no manifests, and walking them takes seconds. */
 const skipped = new Set(['node_modules', '.git']);
@@ -9,11 +9,10 @@ const skipped = new Set(['node_modules', '.git']);
 /** Returns the sorted paths that match. A path that exists is never interpreted as a glob. */
 export async function expandGlob(pattern: string): Promise<string[]> {
   if (existsSync(pattern)) return [pattern];
-  // A backslash is a separator only on Windows.
-  const [first = '', ...rest] = pattern.split(process.platform === 'win32' ? /[\\/]/ : '/');
-  const from = first === '' || /^[A-Za-z]:$/.test(first) ? `${first}/` : undefined;
-  const found =
-    from === undefined ? await walk('.', [first, ...rest]) : await walk(from, rest.filter(Boolean));
+  // On Windows, the root can be a drive or a UNC share, and a backslash is also a separator.
+  const { root } = parse(pattern);
+  const segments = pattern.slice(root.length).split(process.platform === 'win32' ? /[\\/]/ : '/');
+  const found = await (root === '' ? walk('.', segments) : walk(root, segments.filter(Boolean)));
   return [...new Set(found)].sort();
 }
 
