@@ -150,9 +150,12 @@ const ownsLastApplied = ({ fieldsV1 }: ManagedFieldsEntry): boolean =>
   has(readFieldSet(fieldsV1), ['f:metadata', 'f:annotations', `f:${lastAppliedAnnotation}`]);
 
 /** Whether the manager's most recent apply was server-side. */
-const wasAppliedServerSide = (live: KubeObject, manager: string): boolean =>
-  entriesOf(live, manager, 'Apply').length > 0 &&
-  !entriesOf(live, manager, 'Update').some(ownsLastApplied);
+function wasAppliedServerSide(live: KubeObject, manager: string): boolean {
+  const [serverSide] = entriesOf(live, manager, 'Apply');
+  const clientSide = entriesOf(live, manager, 'Update').find(ownsLastApplied);
+  if (serverSide === undefined) return false;
+  return clientSide === undefined || (serverSide.time ?? '') > (clientSide.time ?? '');
+}
 
 /** Serializes an object without the metadata that a write changes on its own. */
 const contentOf = (object: KubeObject): string =>
@@ -186,7 +189,11 @@ function lastAppliedOf({ metadata }: KubeObject): JsonObject {
   if (text === '') return {};
   try {
     const configuration = parseJson(text);
-    return isJsonObject(configuration) ? configuration : {};
+    if (!isJsonObject(configuration)) return {};
+    // After an export was applied, removing its resourceVersion would make the next patch invalid.
+    if (isJsonObject(configuration['metadata']))
+      delete configuration['metadata']['resourceVersion'];
+    return configuration;
   } catch (cause) {
     throw new Error(`the live object's annotation ${lastAppliedAnnotation} is not JSON`, { cause });
   }

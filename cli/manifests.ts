@@ -118,5 +118,5 @@ export function reportError(error: unknown, source?: string): void {
   process.stderr.write(`frontdesk: ${prefix}${describeFailure(error).line}\n`);
 }
 
-/** What kubectl appends to a result line in each --dry-run mode. */
+/** The suffix of a result line in each --dry-run mode, as kubectl prints it. */
 export const dryRunSuffixes = { none: '', client: ' (dry run)', server: ' (server dry run)' };

@@ -276,6 +276,13 @@ describe('client-side apply', () => {
     ]);
   });
 
+  it('applies a plain manifest after an export from another cluster', async () => {
+    const exported = widget({ a: 1 }, { resourceVersion: '4711', uid: 'foreign' });
+    await cli.run('apply', '-f', await cli.write('export.yaml', widgets, exported));
+    expect((await cli.apply(widget({ b: 2 }))).stderr).toBe('');
+    expect((await cli.client().get(widget({})))['spec']).toEqual({ b: 2 });
+  });
+
   it('applies an object that is too large for the annotation', async () => {
     const large = 'x'.repeat(300_000);
     await cli.apply(configMap('a', { small: '1' }));
@@ -317,6 +324,18 @@ describe('server-side apply', () => {
       expect((await cli.apply({ ...exported, data: {} }, ...flags)).stderr).toContain('Conflict');
       expect(await dataOf('a')).toEqual(data);
     }
+  });
+
+  it('is recognized when another client made it after a client-side apply', async () => {
+    await cli.apply(configMap('a', { first: '1' }));
+    await cli.client().change(configMap('a'), ({ metadata }) => {
+      // Entries have a resolution of one second. A write that changes only a time is ignored.
+      metadata.managedFields[0].time = '2020-01-01T00:00:00Z';
+      metadata.labels = { backdated: 'true' };
+    });
+    await cli.client().apply(configMap('a', { second: '2' }), { fieldManager: 'frontdesk' });
+    await cli.apply(configMap('a', { third: '3' }));
+    expect(await dataOf('a')).toEqual({ third: '3' });
   });
 
   it('is followed by a plain apply that removes only the fields of the manager frontdesk', async () => {

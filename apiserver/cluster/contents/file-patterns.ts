@@ -1,4 +1,4 @@
-// Finds manifest files by path, directory or glob. Node.js has a glob function only from version 22.
+// Finds manifest files by path, directory or glob. fs.glob needs Node.js 22.
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join, parse } from 'node:path';
