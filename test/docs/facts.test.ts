@@ -22,7 +22,7 @@ const rowsOf = (path: string): string[][] =>
   );
 
 it('each flag that a page mentions exists', () => {
-  const flagsOfOtherPrograms = ['short'];
+  const flagsOfOtherPrograms = ['prune', 'short'];
   const known = [...matches(readPage('docs/cli.md'), /--([\w-]+)/g), ...flagsOfOtherPrograms];
   expect(mentions(/`--([\w-]+)[`= ]/g).filter((flag) => !known.includes(flag))).toEqual([]);
 });
