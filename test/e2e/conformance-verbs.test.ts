@@ -121,7 +121,7 @@ async function writeStatus({ collection, names }: Places, status: Json): Promise
   expect(whole.json['status'] ?? {}).not.toMatchObject(status);
   const patch = { metadata: { annotations: { status: 'patched' } }, status };
   const patched = await api.patch(at, 'merge', patch);
-  expect([patched.code, patched.json['status']]).toEqual([200, expect.objectContaining(status)]);
+  expect([patched.code, patched.json['status']]).toMatchObject([200, status]);
   expect(patched.json['spec']).toEqual(before.json['spec']);
   const put = await api.put(at, patched.json);
   expect([put.code, put.json['status']]).toEqual([200, patched.json['status']]);
