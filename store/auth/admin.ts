@@ -1,6 +1,5 @@
 // AuthAdmin on one member: changes go through the log, reads are answered from the state here once it holds every
 // change acknowledged before. Passwords are hashed and checked here, outside the log.
-import { keyBytesMax } from '../backup/bbolt-format.js';
 import { StoreError } from '../errors.js';
 import type { Clock } from '../clock.js';
 import type { Revision } from '../kv.js';
@@ -257,7 +256,9 @@ export class MemberAuth implements AuthAdmin {
   }
 }
 
-/** A name is a key in snapshot files, so it has the same limit as in etcd. */
+/** A name is a key in snapshot files, so bbolt's key limit applies, as it does in etcd. */
+const maxNameBytes = 32_768;
+
 function checkNameLength(name: string): void {
-  if (Buffer.byteLength(name) > keyBytesMax) throw new StoreError('name-too-long');
+  if (Buffer.byteLength(name) > maxNameBytes) throw new StoreError('name-too-long');
 }
