@@ -1,0 +1,110 @@
+// Installs the package as a user would, outside the checkout: from a git URL and from the tarball,
+// with npm and with pnpm. These tests need an npm registry.
+import { execFile } from 'node:child_process';
+import { cpSync, existsSync } from 'node:fs';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+const timeoutMs = 600_000;
+
+/** pnpm 10 is the last major version that runs on Node.js 20. */
+const managers = {
+  npm: ['npm', 'install', '--no-audit', '--no-fund'],
+  pnpm: ['npx', '--yes', 'pnpm@10', 'add'],
+};
+
+// `npm test` puts the checkout's node_modules on the PATH and describes its project in variables.
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_(?!config_(registry|cache))/.test(name)),
+  ),
+  PATH: process.env.PATH.split(':')
+    .filter((path) => !path.startsWith(root))
+    .join(':'),
+  npm_config_prefer_offline: 'true',
+};
+
+async function run(cwd, command, ...args) {
+  const { stdout } = await promisify(execFile)(command, args, { cwd, env }).catch((error) => {
+    // pnpm reports its errors on stdout, which the message omits.
+    throw new Error(`${error.message}\n${error.stdout}`);
+  });
+  return stdout.trim();
+}
+
+/** Installing from git installs every devDependency. The build does not use these large ones. */
+const testTools = /jest|eslint|prettier|playwright|kubectl|etcd3|fast-check/;
+
+let directory;
+const sources = {};
+
+/** Commits a copy of the working tree, so that uncommitted changes are tested too. */
+async function createRepository(repository) {
+  const files = await run(root, 'git', 'ls-files', '-co', '--exclude-standard', '--', ':!test');
+  for (const file of files.split('\n'))
+    if (existsSync(join(root, file))) cpSync(join(root, file), join(repository, file));
+  const manifest = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
+  manifest.devDependencies = Object.fromEntries(
+    Object.entries(manifest.devDependencies).filter(([name]) => !testTools.test(name)),
+  );
+  await writeFile(join(repository, 'package.json'), JSON.stringify(manifest));
+  const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
+  await run(repository, 'git', 'init');
+  await run(repository, 'git', 'add', '.');
+  await run(repository, 'git', ...identity, 'commit', '--quiet', '--no-gpg-sign', '-m', 'test');
+  return `git+${pathToFileURL(repository)}#${await run(repository, 'git', 'rev-parse', 'HEAD')}`;
+}
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'frontdesk-install-'));
+  sources['a git URL'] = await createRepository(join(directory, 'repository'));
+  // The `prepack` script would delete the bundle that other tests are running.
+  const tarball = await run(directory, 'npm', 'pack', root, '--ignore-scripts', '--silent');
+  sources['the tarball'] = join(directory, tarball);
+}, timeoutMs);
+afterAll(() => rm(directory, { recursive: true }), timeoutMs);
+
+/** Uses lmdb, @grpc/grpc-js and js-yaml, so each of them must have been installed. */
+const program = `
+import { createRequire } from 'node:module';
+import { startCluster } from 'frontdesk';
+const { startStore } = createRequire(import.meta.url)('frontdesk/store');
+const cluster = await startCluster({ dataDir: 'data', objects: 'node_modules/frontdesk/manifests/examples' });
+const { items } = await cluster.client().list({ apiVersion: 'apps/v1', kind: 'Deployment' });
+const store = await startStore();
+console.log(items.length > 0, (await fetch(store.url + '/health')).status);
+await Promise.all([cluster.stop(), store.stop()]);
+`;
+
+it.concurrent.each([
+  ['npm', 'the tarball'],
+  ['pnpm', 'the tarball'],
+  ['npm', 'a git URL'],
+  ['pnpm', 'a git URL'],
+])(
+  '%s installs the command and the library from %s',
+  async (manager, source) => {
+    const project = await mkdtemp(join(directory, 'project-'));
+    await writeFile(join(project, 'package.json'), '{ "private": true }');
+    // pnpm builds a git dependency only if the project allows that exact commit.
+    if (source === 'a git URL') {
+      const settings = `onlyBuiltDependencies: ['frontdesk@${sources[source]}']\n`;
+      await writeFile(join(project, 'pnpm-workspace.yaml'), settings);
+    }
+    await run(project, ...managers[manager], sources[source]);
+
+    expect(await run(project, 'node_modules/.bin/frontdesk', 'version')).toMatch(/^frontdesk \d/);
+    await writeFile(join(project, 'program.mjs'), program);
+    expect(await run(project, process.execPath, 'program.mjs')).toBe('true 200');
+    const installed = (path) => readFile(join(project, 'node_modules/frontdesk', path), 'utf8');
+    expect(await installed('THIRD_PARTY_LICENSES')).toContain('Permission is hereby granted');
+    const { types } = JSON.parse(await installed('package.json'));
+    expect(await installed(types)).toContain('startCluster');
+  },
+  timeoutMs,
+);
