@@ -283,7 +283,7 @@ const walls = {
     const file = relative(root, context.filename).replace(/\.[cm]?[jt]sx?$/, '');
     const from = unitOf(file);
     const check = (node) => {
-      if (!node.source) return;
+      if (typeof node.source?.value !== 'string') return;
       const source = node.source.value;
       const report = (to) => {
         context.report({ node, messageId: 'wall', data: { from: file, to } });
