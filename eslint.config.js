@@ -96,7 +96,7 @@ export const mayImport = {
   'apiserver/patch': apiBase,
   'apiserver/types': apiBase,
   'apiserver/pki': [...apiBase, 'store/index'],
-  'apiserver/storage': [...apiBase, 'store/index'],
+  'apiserver/storage': [...apiBase, 'apiserver/types', 'store/index'],
   'apiserver/flags': [...apiBase, 'store/index'],
   'apiserver/encryption': [...apiBase, 'apiserver/storage', 'apiserver/kinds', 'store/index'],
   'apiserver/kinds': [
@@ -226,6 +226,7 @@ export const mayImport = {
     'apiserver/kubeconfig',
     'apiserver/object',
     'apiserver/patch',
+    'apiserver/storage',
     'apiserver/paths',
     'apiserver/tracing',
     'store/index',
@@ -380,6 +381,7 @@ export default tseslint.config(
     files: [
       'store/clock.ts',
       'apiserver/cluster/server.ts',
+      'apiserver/cluster/past/backup-server.ts',
       'cli/**/*.ts',
       'test/{bench,chaos}/**/*.ts',
     ],

@@ -122,7 +122,7 @@ export async function startServer(
   }
 }
 
-/** The keys that a store already has decide the layout. `--storage-layout` applies to a new store. */
+/** Existing keys decide the layout. `--storage-layout` applies to a new store. */
 async function withDetectedLayout(config: Config, ground: Ground): Promise<Config> {
   if (ground.inMemory) return config;
   const detect = () => detectLayout(ground.store, config.keyRoot, config.storageLayout);
@@ -132,11 +132,10 @@ async function withDetectedLayout(config: Config, ground: Ground): Promise<Confi
   };
 }
 
-async function serve(given: Config, ground: Ground): Promise<RunningServer> {
+async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   const { lifetime, credentials } = ground;
   const { signal } = lifetime;
-  const controllers = chosenControllers(given.controllers);
-  const config = await withDetectedLayout(given, ground);
+  const controllers = chosenControllers(config.controllers);
   const pki = await openOwnPki(config);
   const accountTokens = new AccountTokens(config.accountTokens, ground.clock);
   const bootstrapTokens = new BootstrapTokens(ground.clock);
@@ -154,7 +153,7 @@ async function serve(given: Config, ground: Ground): Promise<RunningServer> {
     ...{ authenticator, accountTokens, signIn },
     ...{ authorizer, rbac, authorizationMetrics, auditLog },
   };
-  const deps = createApi(config, ground, access);
+  const deps = createApi(await withDetectedLayout(config, ground), ground, access);
   bootstrapTokens.open(findIn(deps));
   const trust = await prepare(config, ground, deps, pki, controllers);
   authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });

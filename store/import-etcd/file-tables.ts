@@ -104,7 +104,7 @@ export class FileTables implements Tables {
     if (now?.ino === this.#opened.ino && now.mtimeMs !== this.#opened.mtimeMs)
       throw new BackupRefused(`${path} has changed since it was opened; open it again`);
     this.#isChecked = true;
-    queueMicrotask(() => {
+    void Promise.resolve().then(() => {
       this.#isChecked = false;
     });
   }

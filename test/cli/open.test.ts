@@ -121,7 +121,7 @@ describe('frontdesk open', () => {
 });
 
 describe('openBackup', () => {
-  const open = (path: string, onWarning = (_message: string): unknown => undefined) =>
+  const open = (path: string, onWarning: (message: string) => void = () => {}) =>
     openBackup({ path, skipHashCheck: false, onProgress: () => {}, onWarning });
   const flipped = Buffer.from(snapshot).fill(1, 20_000, 20_010);
 

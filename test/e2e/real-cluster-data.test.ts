@@ -59,6 +59,12 @@ it.each([
   expect({ ...after, metadata: {} }).toEqual({ ...before, metadata: {} });
 });
 
+it('uses the detected layout for past revisions', async () => {
+  const { resourceVersion } = (await client.send('/api/v1/nodes')).json.metadata;
+  const { json } = await client.send(`/at/${resourceVersion}/api/v1/nodes`);
+  expect(json.items).toEqual(lists['/api/v1/nodes']);
+});
+
 it('sends the deletion of a protobuf object to watchers', async () => {
   const { resourceVersion } = (await client.send(`${shop}/configmaps`)).json.metadata;
   const watch = await client.stream(

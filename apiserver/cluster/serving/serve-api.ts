@@ -58,7 +58,8 @@ export async function serveApi(
   const past = new Past({
     ...ground,
     open: async (store, signal) => {
-      const then = await openPastApi(config, ground, access, store, signal);
+      const detected = { ...config, storageLayout: deps.layout.layout };
+      const then = await openPastApi(detected, ground, access, store, signal);
       const ofThen = { store, deps: then, rest: new RestHandler(then), node: undefined };
       return createRoutes({ ...parts, ...ofThen, lifetime: { signal } });
     },
