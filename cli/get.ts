@@ -92,7 +92,7 @@ async function listAndWatch(wanted: Wanted, events: boolean): Promise<void> {
     ...(isTable(output) ? { accept: tableMediaType } : {}),
   });
   const printer = tablePrinter({ resource, namespace, output }, { events });
-  const show = async (type: string, object: unknown): Promise<void> => {
+  const show = (type: string, object: unknown): void => {
     // Safe because the Accept header determines the type of the object.
     if (isTable(output)) process.stdout.write(printer.print(object as Table, type));
     else if (output === 'name')
@@ -103,14 +103,14 @@ async function listAndWatch(wanted: Wanted, events: boolean): Promise<void> {
     }
   };
   const now = parseResponse((await client.send(request())).body);
-  if (isTable(output)) await show('ADDED', now);
-  else for (const item of itemsOf(now) ?? []) await show('ADDED', item);
+  if (isTable(output)) show('ADDED', now);
+  else for (const item of itemsOf(now) ?? []) show('ADDED', item);
   query.set('watch', 'true');
   query.set('resourceVersion', now.metadata?.resourceVersion ?? '');
   for await (const line of client.lines(request())) {
     // Safe because each line of a watch is an event.
     const { type, object } = parseOwnJson(line) as { type: string; object: unknown };
     if (type === 'ERROR') throw new Error((object as { message?: string }).message ?? line);
-    await show(type, object);
+    show(type, object);
   }
 }
