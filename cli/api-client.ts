@@ -15,6 +15,7 @@ import { readDocuments } from '../apiserver/object/manifest-reader.js';
 import { clientTlsOptions, serverNameOf } from '../store/tls-options.js';
 import { readClientConfig, type ClientConfig } from './client-config.js';
 import { runExecPlugin, type ExpiringCredentials } from './exec-plugin.js';
+import { parseOwnJson } from '../apiserver/object/json.js';
 
 export interface Reply {
   readonly code: number;
@@ -75,7 +76,7 @@ export class ApiClient {
   /** Returns the parsed body. Throws a ServerError if the request fails. */
   async json(ask: Ask): Promise<unknown> {
     const { body } = await this.send(ask);
-    return JSON.parse(body);
+    return parseOwnJson(body);
   }
 
   async send(ask: Ask): Promise<Reply> {

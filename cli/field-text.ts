@@ -1,5 +1,6 @@
 // One changed field in one line: `spec.replicas: 1 → 2`, `+data.colour: "red"`, `-data.colour`.
 import type { ChangedField } from '../apiserver/object/changed-fields.js';
+import { stringifyJson, toJson } from '../apiserver/object/json.js';
 
 const valueMax = 60;
 
@@ -10,6 +11,6 @@ export function describeField({ path, before, after }: ChangedField): string {
 }
 
 function short(value: unknown): string {
-  const text = JSON.stringify(value);
+  const text = stringifyJson(toJson(value));
   return text.length <= valueMax ? text : `${text.slice(0, valueMax - 1)}…`;
 }

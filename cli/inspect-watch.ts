@@ -7,6 +7,7 @@ import { describeField } from './field-text.js';
 import { documentOf, endpoint, fitted, roomBehind, shownPart, type ShownKey } from './inspected.js';
 import { paint } from './paint.js';
 import { printable } from './printable.js';
+import { parseOwnJson } from '../apiserver/object/json.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -28,7 +29,7 @@ export async function followChanges(
 ): Promise<void> {
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
   for await (const line of client.lines({ path: `${endpoint}?${query.toString()}` })) {
-    const change = JSON.parse(line) as Change | { message: string }; // as: our own endpoint's lines
+    const change = parseOwnJson(line) as Change | { message: string }; // as: our own endpoint's lines
     if ('message' in change) throw new Error(change.message);
     const kv = shownPart(change.kv, flags);
     if (flags.output !== undefined && flags['keys-only'] !== true) {

@@ -48,7 +48,7 @@ export function describeKey(shown: ShownKey): string {
     version === undefined
       ? ''
       : `  create ${String(createRevision)}  mod ${String(modRevision)}  version ${version}`;
-  const text = value === undefined ? bytes : JSON.stringify(value);
+  const text = value === undefined ? bytes : stringifyJson(toJson(value));
   const formats = [shown.encoding, shown.encryption].map((it) =>
     it === undefined ? '' : `  ${it}`,
   );

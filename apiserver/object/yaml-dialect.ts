@@ -12,7 +12,6 @@ const maxInsertedSpaces = 16 << 20;
 /** Kubernetes looks no further than this for the colon after a key. */
 export const maxImplicitKeyLength = 1024;
 
-// eslint-disable-next-line no-control-regex -- These are the characters that YAML forbids.
 const controlCharacter = /[\0-\x08\v\f\x0e-\x1f\x7f-\x9f\ufffe\uffff]/;
 const unicodeSeparators = /[\u2028\u2029]/g;
 const documentMarker = /(?:---|\.\.\.)(?![^ \t\n])/y;

@@ -1,5 +1,6 @@
 // What became of one object, as the server tells it (apiserver/http/changes.ts): first the state that the history begins with, then
 // each change with the object before and after.
+import { parseOwnJson } from '../../apiserver/object/json.js';
 import { pathOf } from '../resource-names.js';
 import type { WantedObject } from '../wanted.js';
 import { writersOf, type KubernetesObject } from './managers.js';
@@ -46,7 +47,7 @@ export async function* changesOf(
   const query = new URLSearchParams({ of: pathOf(resource, namespace, name) });
   let before: KubernetesObject | undefined;
   for await (const text of client.lines({ path: `/inspect/v1/changes?${query.toString()}` })) {
-    const line = JSON.parse(text) as Line; // as: our own endpoint's lines
+    const line = parseOwnJson(text) as Line; // as: our own endpoint's lines
     if (line.ended === true) return;
     if (line.failure !== undefined) throw new Error(line.failure);
     const { type, revision = 0, oldest = 0, object: after } = line;

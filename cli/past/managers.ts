@@ -1,5 +1,6 @@
 // Who set what, by an object's managedFields: each entry names a program, when it last changed something, and the fields it owns.
 // Two changes of one program within a second leave the same entry: then its fields tell.
+import { stringifyJson, toJson } from '../../apiserver/object/json.js';
 import { compareText } from '../../apiserver/object/byte-order.js';
 
 const secondLength = '2026-01-02T03:04:05'.length;
@@ -100,7 +101,7 @@ export function claimsBelow(
 
 function itemFields(fields: Fields, item: unknown): Fields | undefined {
   const found = Object.keys(fields).find((element) => {
-    if (element.startsWith('v:')) return element.slice(2) === JSON.stringify(item);
+    if (element.startsWith('v:')) return element.slice(2) === stringifyJson(toJson(item));
     return element.startsWith('k:') && hasKeys(item, JSON.parse(element.slice(2)));
   });
   return found === undefined ? undefined : fields[found];

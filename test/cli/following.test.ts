@@ -98,3 +98,21 @@ it('a snapshot of nobody says that nobody answers', async () => {
   expect(stderr).toContain('no etcd answers at 127.0.0.1:1');
   expect(code).toBe(1);
 });
+
+it('get and inspect print 64-bit integers exactly', async () => {
+  const seconds = '1234567890123456789';
+  const child = spawn(process.execPath, [program, 'apply', '-f', '-', ...kubeconfig()]);
+  child.stdin.end(`apiVersion: v1
+kind: PodTemplate
+metadata: {name: exact}
+template: {spec: {terminationGracePeriodSeconds: ${seconds}, containers: [{name: c, image: i}]}}`);
+  await once(child, 'close');
+  const output = async (...args: string[]): Promise<string> =>
+    (await runCommand([...args, ...kubeconfig()])).stdout;
+  const outputs = await Promise.all([
+    output('get', 'podtemplate', 'exact', '-o', 'yaml'),
+    output('get', 'podtemplates', '-o', 'json'),
+    output('inspect', '/registry/podtemplates/'),
+  ]);
+  for (const text of outputs) expect(text).toContain(seconds);
+});
