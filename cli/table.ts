@@ -1,5 +1,6 @@
 // Prints meta.k8s.io Tables in columns, as kubectl does. The rows of a watch keep the column widths
 // of the rows before them.
+import { stringifyJson, toJson } from '../apiserver/object/json.js';
 import { printable } from './printable.js';
 
 export interface Table {
@@ -72,5 +73,7 @@ const growingWidth = (heading: string): number =>
 
 function cellText(cell: unknown): string {
   if (cell === null || cell === undefined) return '<none>';
-  return printable(typeof cell === 'string' ? (cell.split('\n')[0] ?? '') : JSON.stringify(cell));
+  return printable(
+    typeof cell === 'string' ? (cell.split('\n')[0] ?? '') : stringifyJson(toJson(cell)),
+  );
 }
