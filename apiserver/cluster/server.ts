@@ -143,25 +143,21 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   const signIn = await openSignIn(config, ground);
   const proxy = frontProxyOf(config, credentials, pki);
   const authenticator = new Authenticator(tokens, accountTokens, proxy, signIn.judges);
-  // Users must be told from proxies as soon as the port is open.
-  const { clientAuthorities, proxyAuthorities } = credentials;
-  if (proxy) authenticator.trust([pki.authority, ...clientAuthorities], proxyAuthorities);
+  if (proxy) trustInitialCas(authenticator, credentials, pki);
   const authorizers = await openAuthorizers(config.authorization, { ...ground, signal });
   const { authorizer, rbac, metrics: authorizationMetrics } = authorizers;
   const auditLog = await openAuditLog(config, ground);
-  const access = {
-    ...{ authenticator, accountTokens, signIn },
-    ...{ authorizer, rbac, authorizationMetrics, auditLog },
-  };
+  const authentication = { authenticator, accountTokens, signIn };
+  const access = { ...authentication, authorizer, rbac, authorizationMetrics, auditLog };
   const deps = createApi(await withDetectedLayout(config, ground), ground, access);
   bootstrapTokens.open(findIn(deps));
   const trust = await prepare(config, ground, deps, pki, controllers);
   authorizers.follow({ catalog: deps.catalog, caches: deps.caches, signal });
   const served = await serveApi(config, ground, deps, access, pki);
-  const { url, state, metrics } = served;
+  const { url, state, metrics, listener } = served;
   const kubeconfigPath = await placeOfKubeconfig(config, url);
   const kubeconfigs = new Kubeconfigs(url, trust, pki);
-  const doors = { listener: served.listener, authenticator };
+  const doors = { listener, authenticator };
   await trust.serve(doors, () => keepKubeconfig(kubeconfigPath, kubeconfigs.ofAdmin()));
   renewWhileRunning(config, { ...ground, pki, trust });
   const options = controllersOptions(config, ground, deps, served, { rootCa: trust, pki });
@@ -205,6 +201,12 @@ function frontProxyOf(
   if (frontProxy.allowedNames.length === 0)
     refuseClientsAsProxies(authorities, [authority, ...clientAuthorities]);
   return new FrontProxy(frontProxy);
+}
+
+/** Users must be told from front proxies as soon as the port is open. */
+function trustInitialCas(authenticator: Authenticator, credentials: Credentials, pki: Pki): void {
+  const { clientAuthorities, proxyAuthorities } = credentials;
+  authenticator.trust([pki.authority, ...clientAuthorities], proxyAuthorities);
 }
 
 const openOwnPki = (config: Config): Promise<OwnPki> =>

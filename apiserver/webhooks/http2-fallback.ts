@@ -41,8 +41,7 @@ export class Http2Fallback {
         if (session.connecting) session.destroy();
         else session.close();
         const isUnprocessed = stream.pending || stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
-        // Safe because only an Error can be a certificate error.
-        if (isCertificateError(error.cause)) reject(error.cause as Error);
+        if (isCertificateError(error.cause)) reject(error.cause);
         else if (isUnprocessed && !signal.aborted) resolve(undefined);
         else reject(error);
       };
