@@ -1,4 +1,5 @@
-// What expressions of webhooks and policies see: the object as it will be and as it was, the request, and who may do what.
+// Declares the CEL variables available to admission webhooks and policies: `object`, `oldObject`,
+// `namespaceObject`, `request`, `authorizer` and `params`.
 import type { SchemaNode } from '../object/schema-node.js';
 import { compile, CompileError, type Compiled, type Declared } from './kubernetes.js';
 import { abstract, shownType, types, type Type } from './check/types.js';
@@ -11,17 +12,17 @@ const record = (...names: readonly string[]): SchemaNode => ({
   type: 'object',
   properties: Object.fromEntries(names.map((name) => [name, text])),
 });
-/** Objects with one name have one type: they can be compared. */
+/** Names an object type. Objects with the same type name can be compared. */
 const named = (name: string, node: SchemaNode): SchemaNode => ({
   ...node,
   'x-type-name': `kubernetes.${name}`,
 });
-/** The one schema whose values expressions know nothing of. */
+/** The only schema that maps to the CEL type `dyn`. */
 const anything: SchemaNode = { 'x-kubernetes-int-or-string': true };
 const kind = named('GroupVersionKind', record('group', 'version', 'kind'));
 const resource = named('GroupVersionResource', record('group', 'version', 'resource'));
 
-/** admission.k8s.io's AdmissionRequest, without the objects. */
+/** The AdmissionRequest of admission.k8s.io, without `object` and `oldObject`. */
 const request: SchemaNode = {
   type: 'object',
   properties: {
@@ -103,11 +104,14 @@ const admissionVariables: Declared['variables'] = {
   ...access,
 };
 
-/** `params` is known where the policy has a `paramKind`. */
+/** Returns the variables of a policy. `params` is declared only if the policy has a `paramKind`. */
 export const policyVariables = (hasParams: boolean): Declared['variables'] =>
   hasParams ? { ...admissionVariables, params: types.dyn } : admissionVariables;
 
-/** A text says why it cannot be used, in upstream's words. */
+/**
+ * Compiles an expression and checks its result type.
+ * @returns the compiled expression, or kube-apiserver's error message.
+ */
 export function compileAs(text: string, declared: Declared, wanted: Type): Compiled | string {
   try {
     const compiled = compile(text, declared);
@@ -120,6 +124,6 @@ export function compileAs(text: string, declared: Declared, wanted: Type): Compi
   }
 }
 
-/** Of `matchConditions`, which webhooks and policies share. */
+/** Compiles a `matchConditions` expression of a webhook or policy. */
 export const compileCondition = (text: string, hasParams: boolean): Compiled | string =>
   compileAs(text, { variables: policyVariables(hasParams) }, types.bool);

@@ -1,5 +1,6 @@
-// The environment of Kubernetes 1.36: its libraries, and expressions made into programs. What a caller adds are variables, and names of
-// types. Read next: syntax/parser.ts, check/checker.ts, run/program.ts.
+// The CEL environment of Kubernetes 1.36, and the entry point of this package. `compile` parses,
+// type-checks and compiles an expression against the variables and type names that the caller
+// declares.
 import type { Checked } from './check/checked.js';
 import { check } from './check/checker.js';
 import { functionsOf, type Environment, type Result } from './check/declarations.js';
@@ -17,7 +18,7 @@ import type { Expression } from './syntax/expression.js';
 import { parse } from './syntax/parser.js';
 import { Source } from './syntax/source.js';
 
-/** For one expression, and for all of an object's together. */
+/** The runtime cost limits for one expression and for all expressions on one object. */
 export const callCostMax = 1_000_000;
 export const objectCostMax = 10_000_000;
 
@@ -50,7 +51,7 @@ export interface Declared {
 }
 
 export class CompileError extends Error {
-  /** As rules and policies tell of it. */
+  /** The message as it appears in validation errors of CRD rules and admission policies. */
   get told(): string {
     return `compilation failed: ${this.message}`;
   }
@@ -58,7 +59,7 @@ export class CompileError extends Error {
 
 export const instantiationFailed = 'program instantiation failed: ';
 
-/** It can be read, and never be run. */
+/** The expression parses and type-checks, but cannot be compiled to a program. */
 class ProgramError extends CompileError {
   override get told(): string {
     return instantiationFailed + this.message;
@@ -67,19 +68,22 @@ class ProgramError extends CompileError {
 
 export interface Compiled {
   readonly type: Type;
-  /** Variables that it asks for. */
+  /** The variables that the expression references. */
   readonly uses: ReadonlySet<string>;
   readonly costMax: number;
-  /** `values` by the names of the variables. */
+  /** Starts an evaluation. `values` is keyed by variable name. */
   readonly begin: (values: Readonly<Record<string, Result>>, costMax?: number) => Evaluation;
 }
 
 export interface Evaluation {
-  /** Throws Paused when others should have their turn: then it is called again. A text: it cost too much. */
+  /**
+   * Runs or resumes the evaluation. Returns 'over budget' if it exceeds the cost limit.
+   * @throws Paused if the caller should yield to the event loop and then call `run` again.
+   */
   readonly run: () => Outcome | 'over budget';
 }
 
-/** A step after each turn's part. */
+/** Runs an evaluation to completion, yielding each time it pauses. */
 export function* evaluate(evaluation: Evaluation): Steps<Outcome | 'over budget'> {
   for (;;) {
     try {
@@ -91,7 +95,10 @@ export function* evaluate(evaluation: Evaluation): Steps<Outcome | 'over budget'
   }
 }
 
-/** Throws CompileError in cel-go's words. */
+/**
+ * Compiles a CEL expression.
+ * @throws CompileError with the message that cel-go would produce.
+ */
 export function compile(text: string, declared: Declared): Compiled {
   const source = new Source(text);
   const parsed = parse(source);
@@ -116,7 +123,7 @@ export function compile(text: string, declared: Declared): Compiled {
 
 function programOf(expression: Expression, checked: Checked, environment: Environment): Compiled {
   const names = [...environment.variables.keys()];
-  // Most are compiled to be looked at only: a definition that is written has hundreds.
+  // The program is built lazily. Most expressions are only validated, and a CRD can have hundreds.
   let program: Program | undefined;
   const asked = new Set(checked.names.values());
   return {

@@ -1,4 +1,4 @@
-// What a call gives: that of the overloads it may mean.
+// Type-checks function calls by resolving their overloads.
 import type { Call, Expression } from '../syntax/expression.js';
 import type { Checking } from './checking.js';
 import { withoutDot } from './names.js';
@@ -6,7 +6,7 @@ import { chooseOverloads } from './overloads.js';
 import { fieldType, undeclared } from './paths.js';
 import { shownType, types, type Type } from './types.js';
 
-/** Those that are no plain functions. */
+/** Operators with their own typing rules, which bypass overload resolution. */
 const special: ReadonlyMap<string, (call: Call, checking: Checking) => Type> = new Map([
   ['_&&_', ofLogical],
   ['_||_', ofLogical],
@@ -32,7 +32,10 @@ export function ofCall(call: Call, checking: Checking): Type {
   return checking.inference.settled(chosen.result);
 }
 
-/** `lists.range`, where there is such a function: its name goes before all else that `lists` may be. */
+/**
+ * Resolves a namespaced function such as `lists.range`. The function takes precedence over a
+ * variable named `lists`.
+ */
 function functionNamed(target: Expression, name: string, checking: Checking): string | undefined {
   const start = checking.scopes.written(target);
   const joined = start && `${withoutDot(start)}.${name}`;
@@ -59,7 +62,7 @@ function ofLogical(call: Call, checking: Checking): Type {
   return fitting.length === call.args.length ? types.bool : types.error;
 }
 
-/** `a.?b` */
+/** Type-checks an optional field selection, `a.?b`. */
 function ofOptionalField({ args: [operand, field], at }: Call, checking: Checking): Type {
   if (operand === undefined || field?.type !== 'literal') return types.error;
   checking.typeOf(field);

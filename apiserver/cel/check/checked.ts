@@ -1,4 +1,4 @@
-// What the checker has found out about an expression: estimates and programs go by it.
+// The result of type-checking an expression. It is the input to cost estimation and compilation.
 import type { Expression } from '../syntax/expression.js';
 import type { Mistake } from '../syntax/source.js';
 import type { Overload } from './declarations.js';
@@ -7,9 +7,12 @@ import type { Type } from './types.js';
 export interface Checked {
   readonly type: Type;
   readonly types: ReadonlyMap<Expression, Type>;
-  /** What a call may mean: more than one where a type is known only when it runs. */
+  /** The candidate overloads of each call. There are several if an argument's type is dynamic. */
   readonly overloads: ReadonlyMap<Expression, readonly Overload[]>;
-  /** `a.b.c` that is one name, of a variable, a type or, as the target of a call, a part of a function's name. */
+  /**
+   * The nodes that resolve as a single qualified name, such as `a.b.c`: a variable, a type, or the
+   * target of a call to a namespaced function.
+   */
   readonly names: ReadonlyMap<Expression, string>;
   readonly mistakes: readonly Mistake[];
 }

@@ -1,5 +1,5 @@
-// Finds the type of every part of an expression, and what does not fit. There is a rule for each kind of part; types that are written
-// nowhere are worked out from how they are used: see inference.ts.
+// The CEL type checker. Assigns a type to every AST node and reports type errors. Each kind of node
+// has one typing rule; `Inference` solves for the types that are not declared.
 import { typeOfValue } from '../run/fits.js';
 import type { Expression } from '../syntax/expression.js';
 import { ofCall } from './calls.js';

@@ -1,4 +1,4 @@
-// What is known of an expression while its types are looked for: the rules for its parts write it down here. See checker.ts.
+// Holds the state of one type check. The typing rules record types, overloads and errors here.
 import type { Expression } from '../syntax/expression.js';
 import type { Checked } from './checked.js';
 import type { Environment, Overload } from './declarations.js';
@@ -20,7 +20,7 @@ export class Checking {
   readonly #mistakes = new Mistakes();
   readonly #size = new ExpandedSize();
   readonly #types = new Map<Expression, Type>();
-  /** Of parts with mistakes in them: from which to which. */
+  /** For each node that has errors, their start and end index in the issue list. */
   readonly #wrong = new Map<Expression, readonly [number, number]>();
 
   constructor(environment: Environment, rule: Rule) {
@@ -29,7 +29,10 @@ export class Checking {
     this.#rule = rule;
   }
 
-  /** Macros use a part twice: it is looked at once, and what is wrong with it is told twice. */
+  /**
+   * Checks a node and returns its type. Macro expansion can share a node; it is checked once, but
+   * its errors are reported for each use.
+   */
   typeOf(expression: Expression): Type {
     const known = this.#types.get(expression);
     if (known !== undefined) {
@@ -45,7 +48,7 @@ export class Checking {
     return type;
   }
 
-  /** The type of what is wrong. */
+  /** Records a type error and returns the error type. */
   mistake(at: number, message: () => string): Type {
     this.#mistakes.add(at, message);
     return types.error;
@@ -61,7 +64,7 @@ export class Checking {
     this.mistake(at, () => `expected type '${this.shown(wanted)}' but found '${this.shown(type)}'`);
   }
 
-  /** What nothing has decided yet has a number, as in cel-go. */
+  /** Formats a type for an error message. Type variables appear by number, as in cel-go. */
   shown(type: Type): string {
     return shownType(this.inference.named(type));
   }

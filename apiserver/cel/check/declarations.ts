@@ -1,4 +1,5 @@
-// What an expression may use: variables, functions, and names of types. A library is a table of functions; an environment joins them.
+// Declarations of the variables, functions and type names that an expression may use. A library is
+// a table of functions; an environment combines libraries.
 import type { Failure } from '../run/failure.js';
 import type { Value } from '../run/values.js';
 import { signature, type Signature } from './signature.js';
@@ -6,12 +7,12 @@ import type { Type } from './types.js';
 
 export type Result = Value | Failure;
 
-/** Arguments fit the signature when it is called. */
+/** Implements an overload. The interpreter only passes arguments that match its signature. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each implementation names the types of its signature
 export type Implementation = (...args: any[]) => Result;
 
 export interface Overload extends Signature {
-  /** cel-go's name of it: costs are told by it. */
+  /** cel-go's overload ID. The cost tables are keyed by it. */
   readonly id: string;
   readonly run: Implementation;
 }
@@ -27,11 +28,11 @@ export const overload = (id: string, text: string, run: Implementation): Overloa
 export interface Environment {
   readonly variables: ReadonlyMap<string, Type>;
   readonly functions: ReadonlyMap<string, readonly Overload[]>;
-  /** `int`, `google.protobuf.Timestamp`, `Object.spec`: names that stand for a type. */
+  /** Resolves a type name such as `int`, `google.protobuf.Timestamp` or `Object.spec`. */
   readonly typeNamed: (name: string) => Type | undefined;
 }
 
-/** Later libraries add to functions of the same name. */
+/** Merges libraries. Overloads of functions with the same name are concatenated. */
 export function functionsOf(libraries: readonly Library[]): Map<string, readonly Overload[]> {
   const functions = new Map<string, readonly Overload[]>();
   for (const library of libraries)

@@ -1,4 +1,4 @@
-// What calls may cost, by their overloads. One without a row costs one.
+// Static cost estimates for function calls, by overload ID. An overload without an entry costs 1.
 import { ofLists } from './estimate-lists.js';
 import {
   at,
@@ -25,7 +25,7 @@ const comparison: Estimate = ({ costs, sizes }) => {
   return { cost: add(scale({ least: most > 0 ? 1 : 0, most }, perCharacter), ...costs) };
 };
 
-/** What libraries bring is compared at once, but for URLs. */
+/** Opaque library types compare in constant time, except for URLs. */
 const equality: Estimate = (asked) => {
   const [left, right] = asked.given.map(({ type }) => type);
   const isForeign = left?.kind === 'abstract' && left.of.length === 0;
@@ -44,26 +44,29 @@ const conditional: Estimate = ({ costs, sizes }) => ({
   size: union(at(sizes, 1), at(sizes, 2)),
 });
 
-/** Of a text in which each `sought` gives way to `by`; one of no characters stands around each of the text's. */
+/**
+ * Returns the length of a string after every match is replaced. An empty search string matches
+ * before and after each character.
+ */
 function replacedLength(text: number, sought: number, by: number): number {
   if (sought === 0) return text + (text + 1) * by;
   return by <= sought ? text : Math.ceil(text / sought) * by;
 }
 
-/** Texts grow most where little is sought. */
+/** The result is longest when the search string is shortest. */
 const replacedSize = ([text = none, sought = none, by = none]: readonly Range[]): Range => ({
   least: replacedLength(text.least, sought.most, by.least),
-  // Endlessly often nothing is nothing.
+  // Infinity * 0 is NaN in JavaScript; the size is 0.
   most: replacedLength(text.most, sought.least, by.most) || 0,
 });
 
 const upToText = (sizes: readonly Range[]): Range => ({ least: 0, most: at(sizes, 0).most });
 const access = 350_000;
 
-/** What the longest pattern of a format counts for. */
+/** The cost factor for the longest regular expression of a named format. */
 const formatPattern = 32;
 
-/** The second one is a text that is read first. */
+/** A fixed cost plus the cost of parsing the second argument, which is a string. */
 const reading = (cost: number): Estimate =>
   costing((sizes) => add(exactly(cost), traversal(1, 1)(sizes)));
 const orders = ['less', 'less_equals', 'greater', 'greater_equals'];
@@ -149,7 +152,7 @@ const estimates: ReadonlyMap<string, Estimate> = new Map([
   ...ofLists,
 ]);
 
-/** Of the overload with this name. */
+/** Estimates the cost and result size of a call to the overload `id`. */
 export function callEstimate(id: string, given: readonly Given[]): CallEstimate {
   const costs = given.map(({ cost }) => cost);
   const sizes = given.map(({ size }) => size);

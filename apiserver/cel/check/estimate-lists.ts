@@ -1,9 +1,9 @@
-// What calls cost that go over lists or make some.
+// Static cost estimates for functions that traverse or create lists.
 import { listCost } from '../run/costs.js';
 import { at, costing, one, perCharacter, rows, sameSize, type Estimate } from './estimating.js';
 import { add, exactly, multiply, scale, unknown, type Range } from './range.js';
 
-/** Each item is looked at, and texts are read. */
+/** Costs 1 per item, plus a traversal of each string or bytes item. */
 const overList: Estimate = ({ costs, sizes, given: [list] }) => {
   const item = list?.type.kind === 'list' ? list.type.item : undefined;
   const isText = item?.kind === 'simple' && (item.name === 'string' || item.name === 'bytes');
@@ -21,10 +21,10 @@ const joined: Estimate = ({ costs, sizes, given: [list] }) => {
 const pairing = (factor: number): Estimate =>
   costing((sizes) => add(scale(multiply(at(sizes, 0), at(sizes, 1)), factor), one));
 
-/** A list is made, as long as `size` says. */
+/** Estimates a call that creates a list whose length is computed by `size`. */
 const making = (factor: number, size: (sizes: readonly Range[]) => Range): Estimate =>
   costing((sizes) => add(scale(size(sizes), factor), one, exactly(listCost)), size);
-/** A list whose length depends on the numbers that are given, too. */
+/** Estimates a call whose result length also depends on integer literal arguments. */
 const numbered = (
   lengthOf: (size: Range, ...numbers: (number | undefined)[]) => Range,
   work = lengthOf,
@@ -36,9 +36,9 @@ const numbered = (
     return { cost, size: length };
   };
 };
-/** Where a number is not written there may be any. */
+/** The range from 0 to a bound. It is unbounded if the argument is not a literal. */
 const upTo = (most = Infinity): Range => ({ least: 0, most: Math.max(0, most) });
-/** Of the keys where there are some. */
+/** Squares the size of the last argument: the sort keys if there are any, otherwise the list. */
 const square = (sizes: readonly Range[]): Range => {
   const last = at(sizes, sizes.length - 1);
   return multiply(last, last);

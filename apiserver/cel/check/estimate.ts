@@ -1,5 +1,6 @@
-// What an expression may cost at most, found before it is ever run: Kubernetes refuses definitions whose rules are too dear. Each part has
-// a weight, put together from those of its own parts; a loop costs as often what it does as there are items to go over.
+// Estimates the worst-case cost of an expression without evaluating it. Kubernetes rejects CRDs
+// whose validation rules exceed the cost limit. A node's cost is derived from its children; a
+// comprehension costs its body times the size of its range.
 import { listCost, mapCost, objectCost } from '../run/costs.js';
 import type { Call, Expression, Loop, Select } from '../syntax/expression.js';
 import type { Checked } from './checked.js';
@@ -11,7 +12,7 @@ import { add, exactly, multiply, union, unknown, type Range } from './range.js';
 import { types, type Type } from './types.js';
 import { sizeOfAny, sizeOfLiteral, sizeOfType, type Extent, type Weight } from './weight.js';
 
-/** `root`: the type of `self`, with the sizes that its schema allows. */
+/** Returns the cost range. `root` is the type of `self`, with the size limits from its schema. */
 export const estimateCost = (expression: Expression, checked: Checked, root?: Type): Range =>
   new Estimate(checked, root).weigh(expression).cost;
 
@@ -20,10 +21,10 @@ const one = exactly(1);
 
 class Estimate {
   readonly #checked: Checked;
-  /** Undefined: there is no schema. */
+  /** Undefined if there is no schema. */
   readonly #root: Place | undefined;
   readonly #variables = new LoopVariables<Extent>();
-  /** Macros use a part twice. */
+  /** Caches estimates, because macro expansion can share a node. */
   readonly #known = new Map<Expression, Weight>();
 
   constructor(checked: Checked, root: Type | undefined) {
@@ -80,7 +81,7 @@ class Estimate {
     return this.#checked.types.get(expression) ?? types.dyn;
   }
 
-  /** Undefined: nobody knows. */
+  /** Returns the size of a node's value, or undefined if it is unknown. */
   #sizeOf(expression: Expression): Range | undefined {
     const { size, place } = this.weigh(expression);
     return size ?? (place && sizeAt(place)) ?? sizeOfType(this.#typeOf(expression));
@@ -126,7 +127,7 @@ class Estimate {
     };
   }
 
-  /** What is known of a call's result besides what its overload tells. */
+  /** Propagates item sizes, key sizes and the schema path from a call's arguments to its result. */
   #held(name: string, parts: readonly Expression[]): Extent {
     const [first, second] = parts.slice(-2);
     if (first === undefined) return {};
@@ -160,7 +161,10 @@ class Estimate {
     });
   }
 
-  /** Of lists the items, of maps the keys; of two variables the first is the index or key. */
+  /**
+   * Returns the sizes of a comprehension's variables. A single variable takes list items or map
+   * keys. With two, the first takes the index or key and the second the value.
+   */
   #variablesOf(loop: Loop, range: Weight): readonly (readonly [string, Extent])[] {
     const { variable, second } = loop;
     const isMap = this.#typeOf(loop.range).kind === 'map';
@@ -182,7 +186,7 @@ const wholeNumber = (expression: Expression): number | undefined =>
     ? Number(expression.value)
     : undefined;
 
-/** Of what it makes: a list or a map has an item a turn. */
+/** Returns the size of a comprehension's result. A list or map grows by one item per iteration. */
 function sizeOfLoop({ start }: Loop, turns: Range): Range | undefined {
   if (start.type === 'literal') return one;
   const isEmpty =

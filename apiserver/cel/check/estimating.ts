@@ -1,23 +1,22 @@
-// What estimates of calls are made of: sizes of what is given, and costs that grow with them. The tables are in estimate-calls.ts and
-// estimate-lists.ts.
+// Types and combinators from which the per-overload cost estimators are built.
 import { add, exactly, scale, type Range } from './range.js';
 import type { Type } from './types.js';
 
-/** What a function is given, what stands before the dot first. */
+/** The estimate for one argument of a call. The receiver counts as the first argument. */
 export interface Given {
   readonly cost: Range;
   readonly size: Range;
-  /** Of each item of a list. */
+  /** The size of each item, if the argument is a list. */
   readonly itemSize: Range;
-  /** A whole number that is written there. */
+  /** The argument's value, if it is an integer literal. */
   readonly number: number | undefined;
   readonly type: Type;
 }
 
 export interface CallEstimate {
-  /** With all that it is given. */
+  /** The cost of the call, including its arguments. */
   readonly cost: Range;
-  /** Of the result. */
+  /** The size of the result. */
   readonly size?: Range | undefined;
 }
 

@@ -1,15 +1,17 @@
-// How large an expression is once macros are written out. `a.optMap(v, f)` uses `a` twice, so a short text can stand for an expression
-// without end: whoever walks one after the check relies on this limit.
+// Limits the size of an expression after macro expansion. `a.optMap(v, f)` uses `a` twice, so a
+// short expression can expand exponentially. Every pass after type checking relies on this limit.
 import type { Expression } from '../syntax/expression.js';
 import { partsOf } from '../syntax/parts.js';
 import type { Mistake } from '../syntax/source.js';
 
-/** Used again; as many as a text of the longest kind has by itself. */
+/**
+ * The limit on repeated nodes. The longest allowed expression has about this many without macros.
+ */
 const partsMax = 100_000;
 
 export const tooLarge: Mistake = {
   at: -1,
-  message: `expression is too large: macros make more than ${partsMax} parts of it`,
+  message: `expression is too large: macros expand to more than ${partsMax} nodes`,
 };
 
 export class ExpandedSize {
@@ -20,7 +22,7 @@ export class ExpandedSize {
     return this.#parts > partsMax;
   }
 
-  /** `expression` is used once more. */
+  /** Records one more use of a shared node. */
   repeat(expression: Expression): void {
     this.#parts += this.#sizeOf(expression);
   }

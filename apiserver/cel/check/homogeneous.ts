@@ -1,4 +1,5 @@
-// Kubernetes wants the items of a list, the keys of a map and its values to be of one type each, but in what `format` is given.
+// Enforces homogeneous aggregate literals, as Kubernetes does: list items, map keys and map values
+// must each have a single type. The arguments of `format` are exempt.
 import type { Expression } from '../syntax/expression.js';
 import { partsOf } from '../syntax/parts.js';
 import type { Mistake } from '../syntax/source.js';
@@ -8,7 +9,7 @@ import { shownType, types, type Type } from './types.js';
 
 interface Part {
   readonly expression: Expression;
-  /** `?a`: its value counts. */
+  /** True for `?a`, where the type of the wrapped value is compared. */
   readonly isOptional: boolean;
 }
 
@@ -26,7 +27,7 @@ export function homogeneousMistakes(expression: Expression, checked: Checked): r
   return mistakes;
 }
 
-/** What must be of one type. */
+/** Returns the groups of elements that must have the same type. */
 function groupsOf(expression: Expression): readonly (readonly Part[])[] {
   if (expression.type === 'list') {
     const { items, optional } = expression;

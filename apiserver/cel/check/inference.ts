@@ -1,50 +1,51 @@
-// What is found out about types that are written nowhere: of the items of `[]`, and of what a capital letter in a signature stands for.
-// Each is a variable, a type of kind `parameter` that is told from others by identity, and is bound by what it meets. Bindings are
-// noted in their order, so that those of an overload that does not fit are taken back without a copy of the others.
+// Infers undeclared types by unification, such as the item type of `[]` or a signature's type
+// parameters. A type variable is a type of kind `parameter`, compared by identity. Bindings go into
+// an undo log, so that those of an overload that fails to match are rolled back without copying the
+// rest.
 import { areAlike, haveOneHead, partsOfType, withParts } from './type-parts.js';
 import { abstract, isDynamic, isUnknown, types, type Type } from './types.js';
 
 type Variable = Extract<Type, { readonly kind: 'parameter' }>;
 
-/** Types of an expression are looked at in so many steps, some ten milliseconds; from there on all fit. */
+/** The step limit per expression, in the tens of milliseconds. Beyond it, all types unify. */
 const stepsMax = 500_000;
 
-/** A type of more parts is `dyn`: what holds itself twice, again and again, would have no end. */
+/** Larger types become `dyn`, because repeated nesting can grow a type exponentially. */
 const partsMax = 1000;
 
-/** Besides them: objects, and what libraries bring. */
+/** The simple types that accept null. Object types and opaque library types accept it too. */
 const nullable: ReadonlySet<string> = new Set(['null', 'timestamp', 'duration']);
 const fitsNull = (type: Type): boolean =>
   type.kind === 'object' ||
   type.kind === 'abstract' ||
   (type.kind === 'simple' && nullable.has(type.name));
 
-/** Nothing is known of it, or nobody wants to know. */
+/** Returns true for a type variable, `dyn` or `any`. */
 const isOpen = (type: Type): boolean => type.kind === 'parameter' || isUnknown(type);
 
 export class Inference {
   readonly #bindings = new Map<Variable, Type>();
-  /** How many variables may lead to one, in a row: the shorter row is hung below the other, so that none gets long. */
+  /** The rank of each variable, for union by rank. It keeps chains of variables short. */
   readonly #depths = new Map<Variable, number>();
   readonly #undo: (readonly [Variable, Type | undefined])[] = [];
-  /** Of types that hold no variable, once they have been counted. */
+  /** The node counts of types that contain no variable, once computed. */
   readonly #sizes = new Map<Type, number>([[types.dyn, 1]]);
   #steps = 0;
   #variables = 0;
 
-  /** One that nothing is known of yet. */
+  /** Returns a fresh type variable. */
   variable(): Variable {
     return this.variables(1)(0);
   }
 
-  /** Numbers for so many; each is made when it is asked for. */
+  /** Reserves numbers for `count` type variables and returns a function that creates each. */
   variables(count: number): (index: number) => Variable {
     const first = this.#variables;
     this.#variables += count;
     return (index) => ({ kind: 'parameter', name: `_var${first + index}` });
   }
 
-  /** What `attempt` finds out counts only if it says true. */
+  /** Runs `attempt`, and rolls back its bindings if it returns false. */
   try(attempt: () => boolean): boolean {
     const known = this.#undo.length;
     if (attempt()) return true;
@@ -57,7 +58,7 @@ export class Inference {
     return false;
   }
 
-  /** As far as it is known: a variable is one that nothing is known of. */
+  /** Follows bindings until it reaches a concrete type or an unbound variable. */
   known(type: Type): Type {
     let found: Type | undefined = type;
     while (found.kind === 'parameter') {
@@ -68,7 +69,10 @@ export class Inference {
     return found;
   }
 
-  /** False: by their kinds alone these two never fit. Costs next to nothing, for most overloads do not. */
+  /**
+   * A cheap check before `unify`, because most overloads do not match. Returns false if the kinds
+   * of the two types rule out a match.
+   */
   mayFit(first: Type, second: Type): boolean {
     const [one, other] = [this.known(first), this.known(second)];
     if (isOpen(one) || isOpen(other) || one === other) return true;
@@ -77,7 +81,7 @@ export class Inference {
     return haveOneHead(one, other);
   }
 
-  /** Whether a value of one type may stand where the other is wanted. Variables learn from it. */
+  /** Returns true if the two types are compatible, and binds type variables to make them so. */
   fits(first: Type, second: Type): boolean {
     const [one, other] = [this.#lastVariable(first), this.#lastVariable(second)];
     if (one === other || ++this.#steps > stepsMax) return true;
@@ -96,7 +100,10 @@ export class Inference {
     );
   }
 
-  /** Whatever is of the type `second` is of the type `first`, too. A variable may become anything, whatever it is bound to. */
+  /**
+   * Returns true if every value of type `second` also has type `first`. A variable counts as fully
+   * general, even if it is bound.
+   */
   isAsGeneral(first: Type, second: Type): boolean {
     if (first === second || ++this.#steps > stepsMax) return true;
     if (isOpen(first) || isOpen(second)) return isOpen(first);
@@ -108,13 +115,13 @@ export class Inference {
     );
   }
 
-  /** Puts in all that is known by now; variables that nothing has decided stay. */
+  /** Substitutes all bound variables. Unbound variables remain. */
   settled(type: Type): Type {
     if (type.kind === 'simple' || this.#sizes.has(type)) return type;
     return this.#resolver((variable) => variable)(type);
   }
 
-  /** For many types: all that is known is put in, and what nothing has decided is `dyn`. */
+  /** Returns a memoizing function that substitutes bound variables and makes unbound ones `dyn`. */
   closer(): (type: Type) => Type {
     return this.#resolver(() => types.dyn);
   }
@@ -127,12 +134,12 @@ export class Inference {
     return resolved;
   }
 
-  /** As it was written down, each variable by its name. */
+  /** Replaces each variable by its name, ignoring bindings. Used for error messages. */
   named(type: Type): Type {
     return this.#rebuilder(({ name }) => abstract(name))(type);
   }
 
-  /** Types share their parts, and each part is made anew once. */
+  /** Returns a function that maps the variables in a type. Shared subtypes are rebuilt once. */
   #rebuilder(ofVariable: (variable: Variable) => Type): (type: Type) => Type {
     const done = new Map<Type, Type>();
     const rebuilt = (type: Type): Type => {
@@ -147,7 +154,7 @@ export class Inference {
     return rebuilt;
   }
 
-  /** A type with variables is not counted before they are gone. */
+  /** Replaces an oversized type by `dyn`. A type is measured only once it has no variables. */
   #limited(type: Type): Type {
     let size = 1;
     for (const part of partsOfType(type)) size += this.#sizes.get(part) ?? NaN;
@@ -156,7 +163,7 @@ export class Inference {
     return type;
   }
 
-  /** Of those that stand for each other. */
+  /** Returns the representative of a set of variables that are bound to each other. */
   #lastVariable(type: Type): Type {
     let last = type;
     while (last.kind === 'parameter') {

@@ -1,4 +1,5 @@
-// Texts and numbers in an expression that it could never read: they are refused with it.
+// Rejects at compile time the literal arguments that would always fail to parse: durations,
+// timestamps, regular expressions and format strings.
 import { goPattern, PatternError } from '../../types/custom/go-pattern.js';
 import { formatMistake } from '../library/format.js';
 import { Failure } from '../run/failure.js';
@@ -10,7 +11,7 @@ import type { Mistake } from '../syntax/source.js';
 import type { Checked } from './checked.js';
 import { types } from './types.js';
 
-/** What is wrong with a regular expression. */
+/** Returns the syntax error in a regular expression, or undefined if it is valid. */
 export function problemOfPattern(text: string): string | undefined {
   try {
     goPattern(text);
@@ -21,7 +22,7 @@ export function problemOfPattern(text: string): string | undefined {
   }
 }
 
-/** Of the last argument. */
+/** Validators for the last argument of a call, by function name. */
 const readable: Readonly<Record<string, (value: Value) => boolean>> = {
   duration: (value) => typeof value === 'string' && !(parseDuration(value) instanceof Failure),
   timestamp: (value) => {

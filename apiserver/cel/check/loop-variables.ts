@@ -1,11 +1,11 @@
-// The variables of loops around a place in an expression, with something that is known of each.
+// Tracks the comprehension variables in scope, each with an associated value such as its type.
 import { withoutDot } from './names.js';
 
 export class LoopVariables<T> {
-  /** By their names; the innermost last. */
+  /** A stack of values per name, with the innermost last. */
   readonly #known = new Map<string, T[]>();
 
-  /** `work` sees them. */
+  /** Runs `work` with the variables in scope. */
   within<R>(variables: readonly (readonly [string, T])[], work: () => R): R {
     for (const [name, value] of variables) {
       const others = this.#known.get(name);
@@ -17,7 +17,7 @@ export class LoopVariables<T> {
     return result;
   }
 
-  /** The innermost; of `.name` the outermost. */
+  /** Returns the innermost binding, or the outermost one if the name has a leading dot. */
   get(name: string): T | undefined {
     const plain = withoutDot(name);
     return this.#known.get(plain)?.at(plain === name ? -1 : 0);

@@ -1,4 +1,4 @@
-// What loops go over, and what they come to.
+// Type-checks comprehensions.
 import type { Loop } from '../syntax/expression.js';
 import type { Checking } from './checking.js';
 import { isDynamic, types, type Type } from './types.js';
@@ -18,7 +18,10 @@ export function ofLoop(loop: Loop, checking: Checking): Type {
   });
 }
 
-/** The types of the variables: of lists the items, of maps the keys; of two the index or key, and the item or value. */
+/**
+ * Returns the types of a comprehension's variables. A single variable takes list items or map keys.
+ * With two, the first takes the index or key and the second the value.
+ */
 function turnsOf(
   range: Type,
   at: number,

@@ -1,4 +1,4 @@
-// What expressions make: lists, maps and objects.
+// Type-checks list, map and object literals.
 import type { Field, ListLiteral, MapLiteral, ObjectLiteral } from '../syntax/expression.js';
 import type { Checking } from './checking.js';
 import { withoutDot } from './names.js';
@@ -24,7 +24,10 @@ export function ofMap({ entries }: MapLiteral, checking: Checking): Type {
   return mapOf(common(keys, checking), common(values, checking));
 }
 
-/** What fits all of them: any type for none, and for those that have nothing in common. */
+/**
+ * Returns the most general of the types: a fresh variable if there are none, and `dyn` if they do
+ * not unify.
+ */
 function common(found: readonly Type[], { inference }: Checking): Type {
   const [first = inference.variable(), ...others] = found;
   return others.reduce((all, type) => {
@@ -34,7 +37,7 @@ function common(found: readonly Type[], { inference }: Checking): Type {
   }, first);
 }
 
-/** Of `?a`, which counts only if it has a value. */
+/** Returns the value type of an optional element, `?a`. */
 function optionalValue(type: Type, at: number, checking: Checking): Type {
   const known = checking.inference.known(type);
   const value = valueOfOptional(known);
@@ -47,7 +50,7 @@ export function ofObject({ name, fields, at }: ObjectLiteral, checking: Checking
   const declared = checking.scopes.ofLoop(name) ?? checking.scopes.declared(withoutDot(name));
   const type = declared?.kind === 'type' ? declared.of : undefined;
   const fieldType = type?.kind === 'object' ? type.fieldType : undefined;
-  // Of what is in it nothing is told.
+  // Errors in the fields of an undeclared type are not reported.
   if (declared === undefined) return checking.mistake(at, undeclared(name));
   if (fieldType === undefined) {
     const what = type === undefined ? `${checking.shown(declared)}' is not a type` : undefined;

@@ -1,14 +1,17 @@
-// The mistakes in an expression, as many of them as can ever be shown.
+// Collects type errors, up to the number that could appear in the error message.
 import { mistakesMax, type Mistake } from '../syntax/source.js';
 
-/** What stands around a part is found wrong after it, and told before it: no more levels can be around one. */
+/**
+ * Larger than the number reported, because an enclosing node's error is found after those of its
+ * children but is reported before them. The nesting depth limit bounds how many such errors exist.
+ */
 const keptMax = 10 * mistakesMax;
 
 export class Mistakes {
   readonly all: Mistake[] = [];
   #last = -1;
 
-  /** `message` is asked for only if it counts: those of a hundred thousand mistakes would take long. */
+  /** Records an issue. `message` is lazy, because formatting 100,000 messages would be slow. */
   add(at: number, message: () => string): void {
     if (this.all.length >= keptMax && at >= this.#last) return;
     if (this.all.length >= 2 * keptMax) return;
@@ -16,7 +19,7 @@ export class Mistakes {
     this.all.push({ at, message: message() });
   }
 
-  /** Macros write a part twice: what is wrong with it is told twice. */
+  /** Records a range of issues again, for a node that macro expansion uses twice. */
   repeat(from: number, to: number): void {
     for (const { at, message } of this.all.slice(from, to)) this.add(at, () => message);
   }

@@ -1,10 +1,10 @@
-// How names are written.
+// Helpers for qualified names.
 import type { Expression } from '../syntax/expression.js';
 
-/** Names that reach past the variables of loops begin with a dot. */
+/** Strips the leading dot that makes a name bypass comprehension variables. */
 export const withoutDot = (name: string): string => (name.startsWith('.') ? name.slice(1) : name);
 
-/** `a.b.c`, where it may be a name. */
+/** Returns a chain of field selections as `a.b.c`, or undefined for any other expression. */
 export function qualifiedName(expression: Expression): string | undefined {
   if (expression.type === 'identifier') return expression.name;
   if (expression.type !== 'select' || expression.isTest) return undefined;

@@ -1,4 +1,4 @@
-// Which of a function's overloads a call may mean, by the types of what it is given.
+// Overload resolution: selects the overloads that match a call's argument types.
 import type { Overload } from './declarations.js';
 import type { Inference } from './inference.js';
 import { isSame, withParts } from './type-parts.js';
@@ -6,11 +6,14 @@ import { types, type Type } from './types.js';
 
 export interface Chosen {
   readonly overloads: readonly Overload[];
-  /** `dyn` where they differ in it. */
+  /** The result type, or `dyn` if the overloads disagree. */
   readonly result: Type;
 }
 
-/** `given`: what stands before the dot first. Undefined: none fits. */
+/**
+ * Returns the matching overloads, or undefined if there are none. The receiver comes first in
+ * `argTypes`.
+ */
 export function chooseOverloads(
   overloads: readonly Overload[],
   given: readonly Type[],
@@ -41,7 +44,7 @@ export function chooseOverloads(
 
 type Shape = Pick<Overload, 'parameters' | 'result'>;
 
-/** For this call alone: each letter is a variable that nothing is known of yet. */
+/** Instantiates a signature for one call, with a fresh variable for each type parameter. */
 function withVariables(
   { free, parameters, result }: Overload,
   variable: (index: number) => Type,

@@ -1,4 +1,4 @@
-// Names and fields: `a`, `a.b`, `a.b.c`, which may be one name as a whole.
+// Type-checks identifiers and field selections. `a.b.c` may also be a single qualified name.
 import type { Identifier, Select } from '../syntax/expression.js';
 import type { Checking } from './checking.js';
 import { withoutDot } from './names.js';
@@ -19,7 +19,7 @@ export function ofSelect(select: Select, checking: Checking): Type {
   return isTest ? types.bool : found;
 }
 
-/** Undefined: it is no name of a variable or a type. */
+/** Resolves the expression as a variable or type name. Returns undefined if it is neither. */
 function named(expression: Identifier | Select, { scopes, names }: Checking): Type | undefined {
   const name = scopes.written(expression);
   if (name === undefined) return undefined;
@@ -31,7 +31,7 @@ function named(expression: Identifier | Select, { scopes, names }: Checking): Ty
   return declared;
 }
 
-/** `a.b` of an optional value is one, too; `a.?b` always. */
+/** Returns the type of a field. It is optional for `a.?b`, and for `a.b` if `a` is optional. */
 export function fieldType(
   operand: Type,
   field: string,
@@ -44,7 +44,7 @@ export function fieldType(
   return isOptional || value !== undefined ? optionalOf(found) : found;
 }
 
-/** Undefined: it is no optional one. */
+/** Returns `T` for `optional_type(T)`, and undefined for any other type. */
 export const valueOfOptional = (type: Type): Type | undefined =>
   type.kind === 'abstract' && type.name === 'optional_type' ? (type.of[0] ?? types.dyn) : undefined;
 
@@ -59,7 +59,7 @@ function plainField(type: Type, field: string, at: number, checking: Checking): 
 
 function noField(type: Type, checking: Checking): string {
   const shown = checking.shown(checking.inference.settled(type));
-  // Of Kubernetes' own libraries: objects for the checker, of which nobody tells the fields.
+  // cel-go treats the types of the Kubernetes libraries as objects whose fields cannot be resolved.
   return type.kind === 'abstract' && type.name.startsWith('kubernetes.')
     ? `unexpected failed resolution of '${shown}'`
     : `type '${shown}' does not support field selection`;

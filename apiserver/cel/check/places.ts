@@ -1,14 +1,15 @@
-// Where in a schema a value stands, which tells how large it can be. Kubernetes forgets where a value came from when a call made it: a
-// step from there leads to the root, whatever step it is. So some expressions are cheaper than they should be.
+// Tracks a value's position in the schema, which bounds its size. Kubernetes loses the path of a
+// function call's result, and any step from there leads to the root. This is reproduced here, so
+// some expressions are underestimated.
 import type { Range } from './range.js';
 import type { Type } from './types.js';
 
-/** A schema's type there; undefined: nowhere in the schema. */
+/** A position in the schema. `type` is undefined if the path has left the schema. */
 export interface Place {
   readonly type: Type | undefined;
 }
 
-/** `.name` is a field, the others are what lists and maps hold. */
+/** `.name` selects a field; `item` and `key` select the contents of a list or map. */
 export type Step = 'item' | 'key' | `.${string}`;
 
 export function stepFrom({ type }: Place, step: Step): Place {
@@ -19,6 +20,6 @@ export function stepFrom({ type }: Place, step: Step): Place {
   return { type: undefined };
 }
 
-/** Undefined: the schema does not tell. */
+/** Returns the size range that the schema allows, or undefined if the path has left the schema. */
 export const sizeAt = ({ type }: Place): Range | undefined =>
   type && { least: 0, most: ('sizeMax' in type ? type.sizeMax : undefined) ?? 0 };

@@ -1,4 +1,4 @@
-// From the least to the most of something.
+// Interval arithmetic for size and cost estimates.
 export interface Range {
   readonly least: number;
   readonly most: number;
@@ -18,7 +18,7 @@ export const union = (first: Range, second: Range): Range => ({
   most: Math.max(first.most, second.most),
 });
 
-/** Nothing times any number is nothing. */
+/** Multiplies, treating 0 * Infinity as 0. */
 const times = (first: number, second: number): number =>
   first === 0 || second === 0 ? 0 : first * second;
 

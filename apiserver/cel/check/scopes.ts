@@ -1,11 +1,11 @@
-// What a name means at a place of an expression: the variables of loops around it hide others.
+// Resolves names during type checking. Comprehension variables shadow other declarations.
 import type { Expression } from '../syntax/expression.js';
 import type { Environment } from './declarations.js';
 import { LoopVariables } from './loop-variables.js';
 import { withoutDot } from './names.js';
 import { typeOf, type Type } from './types.js';
 
-/** No variable or type is called that much: a long path is one of fields. */
+/** No variable or type has a longer name, so a longer path must be a field selection. */
 const nameLengthMax = 200;
 
 export class Scopes {
@@ -17,14 +17,17 @@ export class Scopes {
     this.#environment = environment;
   }
 
-  /** Undefined: no loop around has it, or `.name` is one that a loop does not hide. */
+  /**
+   * Returns the type of a comprehension variable. Returns undefined if there is none, or if a
+   * leading dot selects a global variable.
+   */
   ofLoop(name: string): Type | undefined {
     const plain = withoutDot(name);
     const isOuter = plain !== name && this.#environment.variables.has(plain);
     return isOuter ? undefined : this.loops.get(name);
   }
 
-  /** Undefined: there is neither a variable nor a type of this name. */
+  /** Returns the type of a global variable or type name, or undefined if it is undeclared. */
   declared(name: string): Type | undefined {
     const variable = this.#environment.variables.get(name);
     if (variable !== undefined) return variable;
@@ -32,7 +35,7 @@ export class Scopes {
     return type && typeOf(type);
   }
 
-  /** `a.b.c`, put together once for all its parts; undefined: it cannot be a name. */
+  /** Returns the expression as `a.b.c`, or undefined if it cannot be a name. Caches each prefix. */
   written(expression: Expression): string | undefined {
     if (expression.type === 'identifier') return expression.name;
     if (expression.type !== 'select' || expression.isTest) return undefined;

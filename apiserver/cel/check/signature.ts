@@ -1,18 +1,19 @@
-// Signatures as text: `string.contains(string) -> bool`. One capital letter is any type, the same wherever it stands.
+// Parses overload signatures such as `string.(string) -> bool`. A single capital letter is a type
+// parameter.
 import { abstract, listOf, mapOf, types, typeOf, type SimpleName, type Type } from './types.js';
 
 export interface Signature {
-  /** The first parameter stands before the dot. */
+  /** True for a receiver-style call, where the first parameter is the receiver. */
   readonly isMember: boolean;
   readonly parameters: readonly Type[];
   readonly result: Type;
-  /** Names of what may be any type. */
+  /** The names of the type parameters. */
   readonly free: readonly string[];
 }
 
 const isSimple = (name: string): name is SimpleName => Object.hasOwn(types, name);
 
-/** `member.name(parameters) -> result`; `name` is not looked at. */
+/** Parses `receiver.(parameters) -> result` or `(parameters) -> result`. */
 export function signature(text: string): Signature {
   const reader = new TypeReader(text);
   const isMember = !text.startsWith('(');

@@ -1,4 +1,4 @@
-// What types are made of, whatever their kind: what compares types or makes new ones goes through their parts.
+// Generic access to the parameters of a type, for comparing and rebuilding types of any kind.
 import type { Type } from './types.js';
 
 const none: readonly Type[] = [];
@@ -18,7 +18,7 @@ export function partsOfType(type: Type): readonly Type[] {
   }
 }
 
-/** `type` itself where `change` leaves all its parts as they are. */
+/** Maps the parameters of a type. Returns `type` itself if none of them changes. */
 export function withParts(type: Type, change: (part: Type) => Type): Type {
   switch (type.kind) {
     case 'list': {
@@ -42,7 +42,7 @@ export function withParts(type: Type, change: (part: Type) => Type): Type {
   }
 }
 
-/** `list`, `map`, the name of an object: all but the parts. */
+/** Returns true if two types have the same kind and name, ignoring their parameters. */
 export const haveOneHead = (first: Type, second: Type): boolean =>
   first.kind === second.kind &&
   (!('name' in first) || !('name' in second) || first.name === second.name);
@@ -50,7 +50,7 @@ export const haveOneHead = (first: Type, second: Type): boolean =>
 export const areAlike = (first: Type, second: Type): boolean =>
   haveOneHead(first, second) && partsOfType(first).length === partsOfType(second).length;
 
-/** The same type; the sizes that types carry for estimates do not count. */
+/** Compares types structurally, ignoring the size limits that they carry for cost estimation. */
 export function isSame(first: Type, second: Type): boolean {
   if (first === second) return true;
   const others = partsOfType(second);

@@ -1,5 +1,5 @@
-// Types of CEL, as the checker compares and prints them.
-/** What a schema says beside the type, for estimates: characters, items or members at most. */
+// CEL types and their string representations.
+/** The schema's limit on characters, items or properties, used for cost estimation. */
 interface Sized {
   readonly sizeMax?: number;
 }
@@ -7,7 +7,10 @@ interface Sized {
 export interface ObjectType extends Sized {
   readonly kind: 'object';
   readonly name: string;
-  /** Undefined: there is no such field. Asked when it is needed: schemas may refer to themselves. */
+  /**
+   * Returns the type of a field, or undefined if there is no such field. It is lazy because schemas
+   * can be recursive.
+   */
   readonly fieldType: (name: string) => Type | undefined;
 }
 
@@ -16,7 +19,7 @@ export type Type =
   | (Sized & { readonly kind: 'list'; readonly item: Type })
   | (Sized & { readonly kind: 'map'; readonly key: Type; readonly value: Type })
   | { readonly kind: 'type'; readonly of: Type | undefined }
-  /** `optional_type(T)`, and what libraries bring: `net.IP`. */
+  /** `optional_type(T)`, or an opaque library type such as `net.IP`. */
   | { readonly kind: 'abstract'; readonly name: string; readonly of: readonly Type[] }
   | { readonly kind: 'parameter'; readonly name: string }
   | ObjectType;
@@ -41,9 +44,9 @@ const simple = (name: SimpleName): SimpleType => ({ kind: 'simple', name });
 
 export const types = {
   dyn: simple('dyn'),
-  /** As dyn, but that no loop goes over it: `dyn(x)` says that one may. */
+  /** Like `dyn`, except that a comprehension cannot range over it without `dyn(x)`. */
   any: simple('any'),
-  /** Of what is wrong already: it fits everywhere, so that one mistake is told once. */
+  /** The type of an invalid node. It matches every type, so that errors do not cascade. */
   error: simple('error'),
   null: simple('null'),
   bool: simple('bool'),
@@ -66,7 +69,7 @@ export const abstract = (name: string, ...of: readonly Type[]): Type => ({
 });
 export const optionalOf = (value: Type): Type => abstract('optional_type', value);
 
-/** Nothing is known of it. */
+/** Returns true for `dyn` and `any`. */
 export const isUnknown = (type: Type): boolean =>
   type.kind === 'simple' && (type.name === 'dyn' || type.name === 'any');
 
@@ -78,7 +81,7 @@ const longNames: Readonly<Partial<Record<SimpleName, string>>> = {
   null: 'null_type',
 };
 
-/** The name that `type(x)` is compared with. */
+/** Returns the name by which `type(x)` values are compared. */
 export const runtimeName = (type: Type): string => {
   switch (type.kind) {
     case 'simple':
@@ -92,7 +95,7 @@ export const runtimeName = (type: Type): string => {
   }
 };
 
-/** As mistakes print it. */
+/** Formats a type for an error message. */
 export function shownType(type: Type): string {
   switch (type.kind) {
     case 'simple':

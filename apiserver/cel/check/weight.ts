@@ -1,4 +1,4 @@
-// What is known of a part of an expression: what it costs, and how large its value can be.
+// The estimated cost of an AST node and the estimated size of its value.
 import type { Value } from '../run/values.js';
 import { sizeOf } from '../run/costs.js';
 import { textSize } from '../run/text-size.js';
@@ -6,13 +6,13 @@ import type { Place } from './places.js';
 import { exactly, union, type Range } from './range.js';
 import { types, type Type } from './types.js';
 
-/** What is undefined nobody knows. */
+/** Size estimates for a value. An undefined property is unknown. */
 export interface Extent {
   readonly size?: Range | undefined;
-  /** Of an item of a list, or a value of a map. */
+  /** The size of a list item or map value. */
   readonly items?: Range | undefined;
   readonly keys?: Range | undefined;
-  /** Undefined: a call made it. */
+  /** Undefined for the result of a function call. */
   readonly place?: Place | undefined;
 }
 
@@ -27,14 +27,14 @@ const ofOneSize: ReadonlySet<string> = new Set(
   'bool int uint double timestamp duration null'.split(' '),
 );
 
-/** Undefined: such values differ. */
+/** Returns the size of a fixed-size type, or undefined if its values vary in size. */
 export function sizeOfType(type: Type): Range | undefined {
   if (type.kind === 'simple') return ofOneSize.has(type.name) ? exactly(1) : undefined;
   const isOptional = type.kind === 'abstract' && type.name === 'optional_type';
   return isOptional ? sizeOfType(type.of[0] ?? types.dyn) : undefined;
 }
 
-/** Of any of them; of none it is nothing. */
+/** Returns the union of the sizes: 0 if there are none, and undefined if any is unknown. */
 export function sizeOfAny(sizes: readonly (Range | undefined)[]): Range | undefined {
   let all: Range | undefined;
   for (const size of sizes) {

@@ -1,4 +1,4 @@
-// Items of lists and maps by their place, and optional values.
+// The index operators for lists and maps, and the library of optional values.
 import { overload, type Library, type Overload, type Result } from '../check/declarations.js';
 import { Items } from '../run/collections.js';
 import { Failure, noSuchKey, noSuchOverload } from '../run/failure.js';
@@ -14,7 +14,7 @@ import {
   type Value,
 } from '../run/values.js';
 
-/** A whole number of any type; undefined: it is none. */
+/** Converts an int, uint or integral double to an index. Returns undefined for other values. */
 export function indexOf(value: Value): number | undefined {
   const plain = value instanceof Uint ? value.value : value;
   if (typeof plain === 'bigint') return Number(plain);
@@ -41,19 +41,20 @@ const maybeItemAt = (list: List, place: Value): Result => {
   return maybe(index === undefined ? undefined : list.at(index));
 };
 
-/** Through an optional value, which may have none. */
+/** Lifts a lookup to an optional container, which may be empty. */
 const within =
   (find: (container: never, key: Value) => Result) =>
   ({ value }: Optional, key: Value): Result => {
     if (value === undefined) return none;
     if (!(value instanceof List) && !(value instanceof Dictionary)) return noSuchOverload;
-    const found = find(value as never, key); // as: the type checker has seen that it fits
+    // Safe because the type checker matched the container type.
+    const found = find(value as never, key);
     return found instanceof Optional || found instanceof Failure ? found : new Optional(found);
   };
 
 const maybeValueAt = (map: Dictionary, key: Value): Result => maybe(map.get(key));
 
-/** 0001-01-01T00:00:00Z */
+/** 0001-01-01T00:00:00Z, the zero value of Go's time.Time. */
 const firstMoment = -62_135_596_800_000_000_000n;
 
 const isZero = (value: Value): boolean => {

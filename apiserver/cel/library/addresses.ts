@@ -1,4 +1,4 @@
-// IP addresses and CIDRs.
+// The Kubernetes CEL libraries for IP addresses and CIDRs.
 import {
   cidrContains,
   cidrRange,
@@ -108,7 +108,7 @@ const isGlobalUnicast = (ip: Ip): boolean =>
 const containsNetwork = ({ cidr }: Network, other: Network): boolean =>
   cidr.bits <= other.cidr.bits && cidrContains(cidr, other.cidr.address);
 
-/** The other may be a text. */
+/** Adapts a CIDR method to a string argument, which is parsed first. */
 const read =
   <T>(parse: (text: string) => T | Failure, run: (self: Network, other: T) => boolean) =>
   (self: Network, text: string): Result => {

@@ -1,4 +1,4 @@
-// Operators on numbers, texts, lists and times, and comparisons.
+// The arithmetic, concatenation, logical, comparison and membership operators.
 import { overload, type Library, type Overload, type Result } from '../check/declarations.js';
 import { join } from '../run/collections.js';
 import { compare, equal, type Ordered } from '../run/equal.js';
@@ -71,7 +71,7 @@ function comparison(id: string, holds: (order: number) => boolean): readonly Ove
   ];
 }
 
-/** Comparing with so many takes as long as looking at a value inside another. */
+/** The number of list items that `in` can compare in one unit of traversal work. */
 const comparedPerLook = 16;
 
 const isIn = (value: Value, list: List): Result => {
@@ -88,7 +88,7 @@ const hasKey = (key: Value, map: Dictionary): Result => {
 const bothBytes = (a: Uint8Array, b: Uint8Array): Uint8Array =>
   new Uint8Array(Buffer.concat([a, b]));
 
-/** Written by the evaluator itself: only their types matter here. */
+/** Declares an overload for the type checker. The interpreter implements it directly. */
 const lazily = (id: string, text: string): Overload => overload(id, text, () => null);
 
 export const operators: Library = {

@@ -1,4 +1,5 @@
-// `authorizer.group('apps').resource('deployments').check('create').allowed()`: may the user of this request do that?
+// The Kubernetes CEL library for authorization checks, such as
+// `authorizer.group('apps').resource('deployments').check('create').allowed()`.
 import { parseFieldSelector } from '../../object/field-selector.js';
 import { parseLabelSelector } from '../../object/selectors.js';
 import { isDns1123Label, isDns1123Subdomain } from '../../object/names.js';
@@ -9,7 +10,7 @@ import { Foreign } from '../run/values.js';
 
 export interface AccessQuestion {
   readonly verb: string;
-  /** Of pages; else the others say what it is about. */
+  /** The path of a non-resource request. If unset, the other fields describe a resource. */
   readonly path?: string;
   readonly group?: string;
   readonly resource?: string;
@@ -18,7 +19,7 @@ export interface AccessQuestion {
   readonly name?: string;
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
-  /** `namespace/name`; undefined: whoever made the request. */
+  /** The ServiceAccount to check, as `namespace/name`. Defaults to the requesting user. */
   readonly serviceAccount?: string;
 }
 
@@ -28,7 +29,10 @@ export interface AccessAnswer {
   readonly error?: string;
 }
 
-/** Who cannot answer yet throws what the answer is waited for by. */
+/**
+ * Authorizes a request synchronously. If the decision is not available yet, it throws so that the
+ * caller can await the decision and evaluate again.
+ */
 export type AskAccess = (question: AccessQuestion) => AccessAnswer;
 
 class Asked extends Foreign {
@@ -65,9 +69,9 @@ class Decision extends Foreign {
   }
 }
 
-/** The variable `authorizer`. */
+/** Creates the value of the `authorizer` variable. */
 export const authorizerOf = (ask: AskAccess): Foreign => new Asked('Authorizer', ask, {});
-/** The variable `authorizer.requestResource`. */
+/** Creates the value of the `authorizer.requestResource` variable. */
 export const resourceCheckOf = (ask: AskAccess, about: Partial<AccessQuestion>): Foreign =>
   new Asked('ResourceCheck', ask, about);
 
@@ -83,7 +87,7 @@ const serviceAccount = (self: Asked, namespace: string, name: string): Result =>
 const check = (self: Asked, verb: string): Result =>
   new Decision(self.ask({ ...self.about, verb }));
 
-/** A selector that cannot be read restricts nothing. */
+/** An invalid selector is ignored, so it does not narrow the check. */
 const selector =
   (field: 'fieldSelector' | 'labelSelector', parse: (text: string) => unknown) =>
   (self: Asked, text: string): Result => {

@@ -1,10 +1,11 @@
-// Parts of timestamps and durations. A zone is a name of the IANA database or `+02:00`; without one it is UTC.
+// Accessors for the components of timestamps and durations. A time zone is an IANA name or an
+// offset such as `+02:00`, and defaults to UTC.
 import { overload, type Library, type Overload, type Result } from '../check/declarations.js';
 import { Failure } from '../run/failure.js';
 import { split } from '../run/times.js';
 import type { Duration, Timestamp } from '../run/values.js';
 
-/** Minutes east of UTC; undefined: there is no such zone. */
+/** Returns the zone's offset in minutes east of UTC, or undefined if the zone is unknown. */
 function offsetOf(zone: string, ms: number): number | undefined {
   const fixed = /^([+-]?)(\d\d):(\d\d)$/.exec(zone);
   if (fixed) return (fixed[1] === '-' ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3]));
@@ -38,7 +39,7 @@ function formatOf(zone: string): Intl.DateTimeFormat | undefined {
       ...{ year: number, month: number, day: number, hour: number, minute: number, second: number },
     });
   } catch {
-    // An unknown zone is remembered, too.
+    // Unknown zones are cached too.
   }
   formats.set(zone, format);
   return format;
@@ -83,7 +84,7 @@ export const calendar: Library = {
   ],
   getMilliseconds: [
     ...part('milliseconds', (_date, nanos) => Math.floor(nanos / 1_000_000)),
-    // All of a duration, not the part below a second.
+    // Returns the whole duration in milliseconds, not only the fraction of a second.
     whole('milliseconds', 1_000_000n),
   ],
 };

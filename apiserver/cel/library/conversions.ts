@@ -1,4 +1,4 @@
-// Conversions between types, and sizes.
+// The type conversion functions and `size`.
 import {
   overload,
   type Implementation,
@@ -33,16 +33,18 @@ import {
 
 const same = (value: Value): Result => value;
 const uint = (value: bigint): Result => (isUint(value) ? new Uint(value) : uintOverflow);
-/** Doubles next to the ends of int64 are refused, as they may stand for more. */
+/**
+ * Excludes both ends of the int64 range, because a double there may have been rounded into range.
+ */
 const isWithinInt = (value: number): boolean => value > -(2 ** 63) && value < 2 ** 63;
 
 const conversionError = (type: string, from = 'string'): Failure =>
   new Failure(`type conversion error from '${from}' to '${type}'`);
 
-/** With the zeros that may stand in front; reading a million digits takes long. */
+/** Includes leading zeros. The limit exists because parsing a million digits is slow. */
 const digitsMax = 100;
 
-/** What is out of range cannot be read either. */
+/** Reports every parse failure, including overflow, as a conversion error. */
 const orError = (value: Result, type: string): Result =>
   value instanceof Failure ? conversionError(type) : value;
 
@@ -68,7 +70,10 @@ const booleans = new Map([
 ]);
 
 const fatal = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-/** Where nobody knows the argument's type, a conversion costs one unit, however long the text is. */
+/**
+ * The number of characters converted per unit of work. Conversions are charged as work because,
+ * with a dynamically typed argument, they cost 1 regardless of length.
+ */
 const convertedPerLook = 200;
 
 const bytesOfText = (text: string): Uint8Array => {
@@ -121,7 +126,7 @@ export const conversions: Library = {
   ]),
   duration: to('duration', [
     ['duration', 'duration_to_duration', same],
-    // Declared, but no value of it can be converted.
+    // This overload is declared, but always fails.
     ['int', 'int64_to_duration', () => conversionError('google.protobuf.Duration', 'int')],
     [
       'string',

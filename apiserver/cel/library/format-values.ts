@@ -1,5 +1,5 @@
-// How `format` shows values. Kubernetes' numbers are those of English texts, `1,234.50` and `1.5×10⁰³`; what is inside a list or a map is
-// written as an expression would have it.
+// Formats values for `string.format`. As in Kubernetes, numbers use the English locale (`1,234.50`
+// and `1.5×10⁰³`), and values inside a list or map are written as CEL literals.
 import { runtimeName } from '../check/types.js';
 import { Failure } from '../run/failure.js';
 import { typeOfValue } from '../run/fits.js';
@@ -23,9 +23,9 @@ export const fixedNumber = (value: number, precision = usualPrecision): string =
   return fraction === undefined ? grouped : `${grouped}.${fraction}`;
 };
 
-/** Halves go to the even digit, as in Go. */
+/** Rounds half to even, as Go does. */
 function toFixed(value: number, precision: number): string {
-  // JavaScript writes such numbers with an exponent; they are whole.
+  // JavaScript's toFixed uses an exponent for these numbers. They are always integers.
   if (Math.abs(value) >= 1e21)
     return `${BigInt(value)}${precision > 0 ? `.${'0'.repeat(precision)}` : ''}`;
   const exact = value.toFixed(Math.min(100, precision + 60));
@@ -37,7 +37,7 @@ function toFixed(value: number, precision: number): string {
 
 const raised = '⁰¹²³⁴⁵⁶⁷⁸⁹';
 
-/** What stands for the precision is the width: so it is in Kubernetes. */
+/** Formats `%e`. Kubernetes treats the clause's precision as a field width, so this does too. */
 export const scientificNumber = (value: number, width = usualPrecision): string => {
   const [digits = '', exponent = ''] = value.toExponential(usualPrecision).split('e');
   const power = exponent
@@ -48,7 +48,7 @@ export const scientificNumber = (value: number, width = usualPrecision): string 
   return (special(value) ?? `${digits}×10${power}`).padStart(width);
 };
 
-/** It takes as long to show a value as to look at so many. */
+/** The units of traversal work charged for formatting one value. */
 const effortOfShowing = 4;
 
 const unknown = (what: string, value: Value): Failure =>
@@ -96,7 +96,7 @@ function shownMap(map: Dictionary): Shown {
 function joined(start: string, parts: readonly Shown[], end: string): Shown {
   const failed = parts.find((part) => part instanceof Failure);
   if (failed) return failed;
-  const texts = parts as readonly string[]; // as: none has failed
+  const texts = parts as readonly string[]; // Safe because no element is an error.
   checkCharacters(texts.reduce((sum, text) => sum + text.length, 0));
   return `${start}${texts.join(', ')}${end}`;
 }
