@@ -112,7 +112,7 @@ async function prepare(
   ownership: 'record' | 'applied',
   suffix: () => string,
 ): Promise<GuardedWrite> {
-  const { rest, call, resource, parameters, context, turns } = write;
+  const { rest, call, resource, parameters, turns } = write;
   const { strategy } = resource;
   const version = object.metadata.resourceVersion ?? '';
   wipeMetadata(object);
@@ -139,9 +139,7 @@ async function prepare(
   guards.push(...definitionGuards(rest, resource));
   refuseTerminating(resource, admitted.name);
   await mutate(write, admitted, suffix);
-  strategy.prepareForCreate?.(object, context);
-  restoreStatusZeros(write, object);
-  if (resource.hasGeneration) object.metadata.generation = 1;
+  setServerFields(write, object);
   await turns.next();
   const errors = structuralErrors(rest, resource, object);
   await turns.next();
@@ -188,6 +186,13 @@ async function mutate(
   const { name = '', generateName = '' } = metadata;
   if (name === '' && generateName !== '') metadata.name = generatedName(generateName, suffix());
   settleNamespace(call, object);
+}
+
+function setServerFields(write: WriteCall, object: KubeObject): void {
+  const { resource, context } = write;
+  resource.strategy.prepareForCreate?.(object, context);
+  restoreStatusZeros(write, object);
+  if (resource.hasGeneration) object.metadata.generation = 1;
 }
 
 /** The definition of a custom resource must outlive the creation of an instance. */
