@@ -383,6 +383,7 @@ export default tseslint.config(
       'apiserver/cluster/server.ts',
       'apiserver/cluster/past/backup-server.ts',
       'cli/**/*.ts',
+      'scripts/*.mjs',
       'test/{bench,chaos}/**/*.ts',
     ],
     rules: { 'no-restricted-syntax': 'off' },
