@@ -1,5 +1,5 @@
-// ABAC: a file of policies, one a line (--authorization-policy-file), says what users may do. It is read at the start. Older files have
-// lines without a version, in which what is left out means everything.
+// The ABAC authorizer. It reads --authorization-policy-file, which has one JSON policy per line,
+// once at startup. In legacy policies without an apiVersion, an omitted field matches everything.
 import { child, flag, text } from '../kinds/rules/fields.js';
 import { checkTypes, type Shape } from '../object/config-file.js';
 import { parseJson } from '../object/json.js';
@@ -27,7 +27,7 @@ const refused: Decision = { allowed: false, reason: 'No policy matched.' };
 export class Abac implements Mode {
   readonly #policies: readonly Policy[];
 
-  /** Throws an Error that names the line. */
+  /** @throws Error with the line number if a policy is invalid. */
   constructor(file: string) {
     this.#policies = file.split('\n').flatMap((line, index) => {
       const trimmed = line.trim();
@@ -53,7 +53,10 @@ export class Abac implements Mode {
 
 const isOneOf = (wanted: string, given: string): boolean => wanted === '*' || wanted === given;
 
-/** Both must fit where both are named. */
+/**
+ * Returns true if the policy applies to the user. If the policy names both a user and a group, both
+ * must match.
+ */
 function isFor({ user, group }: Policy, { name, groups }: UserInfo): boolean {
   if (user === '' && group === '') return false;
   const isUser = user === '' || isOneOf(user, name);
@@ -86,7 +89,10 @@ const fields: Readonly<Record<string, Shape>> = {
   ...texts('user group apiGroup resource namespace nonResourcePath'),
   readonly: 'bool',
 };
-/** Of both forms: `"readonly": "true"` must not come to mean false. */
+/**
+ * Field types of versioned and legacy policies. They are checked so that `"readonly": "true"` is
+ * rejected instead of being read as false.
+ */
 const shape: Shape = {
   struct: 'Policy',
   fields: { ...fields, spec: { struct: 'PolicySpec', fields } },
@@ -95,7 +101,7 @@ const shape: Shape = {
 function readPolicy(line: string, number: number): Policy {
   try {
     const policy = parseJson(line);
-    if (!isJsonObject(policy)) throw new Error('it is no object');
+    if (!isJsonObject(policy)) throw new Error('expected a JSON object');
     checkTypes(policy, shape);
     if (policy['apiVersion'] === undefined && policy['kind'] === undefined) return older(policy);
     if (policy['apiVersion'] !== apiVersion || policy['kind'] !== 'Policy')

@@ -1,5 +1,6 @@
-// Authenticator: who sends this request? A client certificate of the client CA, else a bearer token,
-// else nobody. A bad token is never the same as none; other schemes say nothing here, as with kube-apiserver. Read next: http/stages/authenticate.ts.
+// Authenticates a request by its client certificate or, failing that, its bearer token. A request
+// with neither is anonymous. An invalid token is rejected and never treated as anonymous. As in
+// kube-apiserver, Authorization schemes other than Bearer are ignored.
 import type { TLSSocket } from 'node:tls';
 import { ClientCertificates } from './client-certificates.js';
 import type { DistinctHeaders, FrontProxy } from './front-proxy.js';
@@ -16,18 +17,18 @@ export type Identity =
   | { readonly type: 'anonymous' }
   | { readonly type: 'refused' };
 
-/** What a TokenReview is told. */
+/** The result of authenticating a token, as reported in the status of a TokenReview. */
 export interface TokenReview {
-  /** Undefined: the token is nobody's, or not for these audiences. */
+  /** Undefined if the token is unknown or is not valid for the requested audiences. */
   readonly user: UserInfo | undefined;
-  /** Of those that were asked for, whom the token is for. */
+  /** The requested audiences that the token is valid for. */
   readonly audiences: readonly string[];
-  /** Why there is no user, as far as that is known. */
+  /** The reasons that authenticators gave for rejecting the token. */
   readonly errors: readonly string[];
   readonly notes?: TokenNotes | undefined;
 }
 
-/** Where a request says who sends it. */
+/** The fields of an HTTP request that authentication reads. */
 export interface Presented {
   readonly method?: string | undefined;
   readonly headers: {
@@ -42,8 +43,10 @@ export interface Presented {
 const refused: Identity = { type: 'refused' };
 
 /**
- * A browser shows its user's certificate for whatever any page asks, and a page may POST without asking us first: then there is
- * nobody. What the browser says of the page, the page cannot change. Reading stays as it is: others cannot see the answer.
+ * CSRF protection: treats a certificate-authenticated POST from another origin as anonymous. A
+ * browser presents the user's client certificate for requests from any page, and a page can POST
+ * without a CORS preflight. A page cannot forge Sec-Fetch-Site. Reads are unaffected, because
+ * another origin cannot see the response.
  */
 function ownWish(shown: Identity, { method, headers }: Presented): Identity {
   const site = headers['sec-fetch-site'];
@@ -54,7 +57,7 @@ function ownWish(shown: Identity, { method, headers }: Presented): Identity {
 export class Authenticator {
   readonly #tokens: readonly TokenAuthenticator[];
   readonly #accounts: AccountTokens;
-  /** Asked in this order for what nobody here knows. */
+  /** Tried in order for tokens that the built-in authenticators do not accept. */
   readonly #others: readonly TokenJudge[];
   readonly #certificates: ClientCertificates;
   readonly #frontProxy: FrontProxy | undefined;
@@ -72,7 +75,7 @@ export class Authenticator {
     this.#certificates = new ClientCertificates(frontProxy);
   }
 
-  /** PEM: whose certificates count from now on. An authority may be in both. */
+  /** Replaces the PEM CA bundles for users and for front proxies. A CA may be in both. */
   trust(ofUsers: readonly string[], ofProxies: readonly string[]): void {
     this.#certificates.trust(ofUsers, ofProxies);
   }
@@ -90,7 +93,7 @@ export class Authenticator {
     return token === '' ? refused : this.#identityOfToken(token, senderOf(socket));
   }
 
-  /** Undefined: the proxy names nobody. */
+  /** Returns the user named in a front proxy's request headers, or undefined if they name none. */
   #callerOf({ headersDistinct }: Presented): Identity | undefined {
     const user = this.#frontProxy?.userOf(headersDistinct);
     return user && { type: 'user', user };
@@ -100,7 +103,10 @@ export class Authenticator {
     return (await this.review(token)).user;
   }
 
-  /** `asked`: for whom the token must be; tokens that name nobody are for this API. */
+  /**
+   * Authenticates a bearer token for the requested audiences. A token without audiences of its own
+   * is valid only for this API server's audiences.
+   */
   async review(
     token: string,
     asked: readonly string[] = this.#accounts.rules.audiences,
@@ -126,13 +132,18 @@ export class Authenticator {
   }
 }
 
-/** Empty: there is none. What follows the token does not count. */
+/**
+ * Returns the bearer token, or an empty string if there is none. Ignores anything after the token.
+ */
 function bearerToken(authorization: string): string {
   const [scheme = '', token = ''] = authorization.trim().split(' ', 2);
   return scheme.toLowerCase() === 'bearer' ? token : '';
 }
 
-/** Undefined: there is none. Empty: what should be one is not. */
+/**
+ * Returns the token from the WebSocket subprotocols: undefined if there is none, and an empty
+ * string if it is malformed.
+ */
 const tokenOfWebSocket = (headers: Presented['headers']): string | undefined =>
   headers.upgrade?.toLowerCase() === 'websocket'
     ? offeredProtocols(headers['sec-websocket-protocol']).token

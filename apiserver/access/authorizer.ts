@@ -1,13 +1,18 @@
-// Authorizer: may this user do this? One interface for the pipeline's authorize stage, impersonation, the access reviews,
-// expressions and the local client. Those that there are: modes.ts.
+// The Authorizer interface, shared by the authorization filter, impersonation, access reviews, CEL
+// expressions and the local client.
 import { ApiError, forbidden } from '../object/api-error.js';
 import type { UserInfo } from '../object/user-info.js';
 import type { ReadSelection } from './selection.js';
 
-/** What is asked for: a resource request, or a path outside the API (`resource` undefined). */
+/**
+ * The request to authorize: a resource request, or a non-resource path if `resource` is undefined.
+ */
 export interface Attributes {
   readonly user: UserInfo;
-  /** Kubernetes verb (get, list, create, impersonate, ...), or the lower-case method for a path. */
+  /**
+   * The Kubernetes verb (get, list, impersonate, ...), or the lowercase HTTP method for a
+   * non-resource path.
+   */
   readonly verb: string;
   readonly resource:
     | {
@@ -20,21 +25,27 @@ export interface Attributes {
         readonly selection?: ReadSelection | undefined;
       }
     | undefined;
-  /** The URL's path, decoded. */
+  /** The decoded URL path. */
   readonly path: string;
-  /** Who waits for the decision (askerOf), where somebody else asks about the user. */
+  /**
+   * The fairness key of the requester, set when it asks about another user, as in a
+   * SubjectAccessReview.
+   */
   readonly asker?: string;
-  /** Its signal aborts when nobody waits any more; asked for it only where the decision takes time. */
+  /**
+   * Its signal aborts when the caller stops waiting. Authorizers read the signal only if the
+   * decision is slow.
+   */
   readonly waiter?: { readonly signal: AbortSignal } | undefined;
 }
 
 export interface Decision {
   readonly allowed: boolean;
-  /** Why, for audit and SubjectAccessReview.status.reason; may be ''. */
+  /** The reason, for the audit log and SubjectAccessReview.status.reason. May be empty. */
   readonly reason: string;
-  /** Whoever would be asked next is not. */
+  /** True for an explicit denial, after which the remaining authorizers are skipped. */
   readonly isFinal?: boolean;
-  /** What went wrong while it was made. */
+  /** An error that occurred during evaluation. */
   readonly error?: string | undefined;
 }
 
@@ -43,11 +54,11 @@ export interface Authorizer {
 }
 
 export interface RuleResolver {
-  /** What the user may do in a namespace, for SelfSubjectRulesReview. */
+  /** Lists the user's permissions in a namespace, for SelfSubjectRulesReview. */
   rulesOf(user: UserInfo, namespace: string): HeldRules | Promise<HeldRules>;
 }
 
-/** As rbac.authorization.k8s.io/v1 has it, without absent lists. */
+/** A PolicyRule of rbac.authorization.k8s.io/v1, with absent lists normalized to empty ones. */
 export interface PolicyRule {
   readonly verbs: readonly string[];
   readonly apiGroups: readonly string[];
@@ -58,31 +69,37 @@ export interface PolicyRule {
 
 export interface HeldRules {
   readonly rules: readonly PolicyRule[];
-  /** What could not be found out; '': nothing. */
+  /** Describes the rules that could not be resolved. Empty if there was no error. */
   readonly missing: string;
-  /** The user may do what no rule says. */
+  /** True if the user may have permissions that `rules` does not list. */
   readonly hasMore?: boolean;
 }
 
-/** Paths anybody may read: kubelets, load balancers and version probes come without credentials. */
+/**
+ * Paths that need no authentication, because kubelets, load balancers and version probes request
+ * them without credentials.
+ */
 const publicPaths = new Set(['/healthz', '/livez', '/readyz', '/version', '/version/']);
 const publicPrefixes = ['/healthz/', '/livez/', '/readyz/'];
 
 export const isPublicPath = (path: string): boolean =>
   publicPaths.has(path) || publicPrefixes.some((prefix) => path.startsWith(prefix));
 
-/** Throws the refusal. */
+/** @throws ApiError if the request is not allowed. */
 export async function demand(authorizer: Authorizer, attributes: Attributes): Promise<void> {
   const decision = await authorizer.authorize(attributes);
   if (!decision.allowed) throw refusal(attributes, decision);
 }
 
-/** Source of the wording: apiserver's responsewriters.Forbidden and authorizer messages. */
+/**
+ * Builds the error for a denied request. The wording follows responsewriters.Forbidden and the
+ * authorizer messages in k8s.io/apiserver.
+ */
 export function refusal(
   { user, verb, resource, path }: Attributes,
   { reason, error }: Pick<Decision, 'reason' | 'error'>,
 ): ApiError {
-  // Nobody has said no, but somebody could not be asked.
+  // No authorizer denied the request, but at least one failed.
   if (error !== undefined) {
     const message = `Internal Server Error: ${JSON.stringify(path)}: ${error}`;
     return new ApiError(500, 'InternalError', message);

@@ -1,11 +1,12 @@
-// --authorization-mode: who is asked, one after the other, until one of them decides. Whatever they say, the masters' group may do
-// everything: it is how an administrator repairs the rules.
+// The union authorizer for --authorization-mode. It calls the authorizers in order until one allows
+// or denies the request. Members of system:masters are always allowed, so that an administrator can
+// repair broken rules.
 import { mastersGroup, type UserInfo } from '../object/user-info.js';
 import type { MetricFamily } from '../../store/index.js';
 import type { Attributes, Decision, HeldRules } from './authorizer.js';
 import type { Mode } from './modes.js';
 
-/** As configured, and as metrics name it. */
+/** An authorizer with its configured type and name, which also label its metrics. */
 export interface NamedMode {
   readonly type: string;
   readonly name: string;
@@ -16,7 +17,7 @@ interface Counted extends NamedMode {
   readonly decisions: { allowed: number; denied: number };
 }
 
-/** What those have said who did not decide. */
+/** The reasons and errors collected from authorizers that had no opinion. */
 interface Said {
   readonly reasons: readonly string[];
   readonly errors: readonly string[];
@@ -26,17 +27,18 @@ const nothingSaid: Said = { reasons: [], errors: [] };
 
 const allowed: Decision = { allowed: true, reason: '' };
 
-/** As one. */
 export class Authorizers implements Mode {
   #inOrder: readonly Counted[] = [];
-  /** By type and name: one that goes and comes back goes on counting. */
+  /**
+   * Decision counters by type and name. They continue if an authorizer is removed and added again.
+   */
   readonly #counted = new Map<string, Counted['decisions']>();
 
   constructor(inOrder: readonly NamedMode[]) {
     this.replace(inOrder);
   }
 
-  /** Questions that were asked before are answered by those before. */
+  /** Replaces the chain. Decisions that are in progress finish with the previous chain. */
   replace(inOrder: readonly NamedMode[]): void {
     this.#inOrder = inOrder.map((each) => {
       const id = `${each.type} ${each.name}`;
@@ -51,7 +53,10 @@ export class Authorizers implements Mode {
     return ask(this.#inOrder, attributes);
   }
 
-  /** What the masters may do beside their role belongs to no rule, and is not listed: as with kube-apiserver. */
+  /**
+   * As in kube-apiserver, the implicit permissions of system:masters are not listed, because no
+   * rule grants them.
+   */
   async rulesOf(user: UserInfo, namespace: string): Promise<HeldRules> {
     const held: HeldRules[] = [];
     for (const { mode } of this.#inOrder) held.push(await mode.rulesOf(user, namespace));
@@ -74,12 +79,15 @@ export class Authorizers implements Mode {
           labels: { type, name, decision },
         }));
     });
-    const help = 'Questions about access that an authorizer decided.';
+    const help = 'Number of allow and deny decisions, by authorizer type and name.';
     return [{ name: 'apiserver_authorization_decisions_total', type: 'counter', help, lines }];
   }
 }
 
-/** Those from `at` on. Most answer at once, and nobody waits then. */
+/**
+ * Calls the authorizers from `index` on. Stays synchronous as long as they do, which is the common
+ * case.
+ */
 function ask(
   inOrder: readonly Counted[],
   attributes: Attributes,

@@ -1,5 +1,6 @@
-// Bootstrap tokens (KEP-130): `ID.SECRET`, kept in Secrets of kube-system named bootstrap-token-ID. New nodes come with them and ask
-// for a certificate. A token ends with its Secret, or when that says so.
+// Authenticates bootstrap tokens (KEP-130), which new nodes use to request a certificate. A token
+// has the format `ID.SECRET` and is stored in the Secret kube-system/bootstrap-token-ID. It is
+// valid until it expires or the Secret is deleted.
 import { timingSafeEqual } from 'node:crypto';
 import type { Clock } from '../../store/index.js';
 import { isJsonObject, type KubeObject } from '../object/kube-object.js';
@@ -21,7 +22,7 @@ export class BootstrapTokens implements TokenAuthenticator {
     this.#clock = clock;
   }
 
-  /** From now on there are tokens. */
+  /** Sets the Secret lookup. No token is accepted before this call. */
   open(find: FindObject): void {
     this.#find = find;
   }
@@ -41,7 +42,7 @@ export class BootstrapTokens implements TokenAuthenticator {
       data['usage-bootstrap-authentication'] === 'true' &&
       expiryOf(data) > this.#clock.now();
     const more = (data['auth-extra-groups'] ?? '').split(',').filter((group) => group !== '');
-    // One that may not be given makes the token worthless, so that somebody notices.
+    // An invalid extra group invalidates the whole token, so that the misconfiguration is noticed.
     if (!isGood || !more.every((group) => groupForm.test(group))) return undefined;
     const groups = [...new Set([everybody, ...more])].sort();
     return {
@@ -53,7 +54,7 @@ export class BootstrapTokens implements TokenAuthenticator {
   }
 }
 
-/** The texts that a Secret holds. */
+/** Returns the base64-decoded data of a Secret. */
 export function bootstrapData(secret: KubeObject): Readonly<Record<string, string>> {
   const data = isJsonObject(secret['data']) ? secret['data'] : {};
   return Object.fromEntries(
@@ -64,7 +65,10 @@ export function bootstrapData(secret: KubeObject): Readonly<Record<string, strin
   );
 }
 
-/** In milliseconds since 1970. A time that cannot be read is over; without one there is no end. */
+/**
+ * Returns the expiration in Unix milliseconds. An unparsable time counts as expired, and a token
+ * without one never expires.
+ */
 export function expiryOf({ expiration = '' }: Readonly<Record<string, string>>): number {
   return expiration === '' ? Infinity : (parseTime(expiration) ?? 0);
 }

@@ -1,4 +1,4 @@
-// Expressions that decide who somebody is, or who is asked what he may do.
+// Evaluates the CEL expressions in authentication and authorization configuration files.
 import { evaluate, type Compiled } from '../cel/kubernetes.js';
 import { Failure } from '../cel/run/failure.js';
 import type { Value } from '../cel/run/values.js';
@@ -9,7 +9,7 @@ export interface Expressed {
   readonly program: Compiled;
 }
 
-/** Rejects with an Error that says why there is no result. */
+/** @throws Error if the evaluation fails or exceeds the cost limit. */
 export async function resultOf(
   { expression, program }: Expressed,
   variables: Parameters<Compiled['begin']>[0],

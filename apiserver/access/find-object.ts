@@ -1,19 +1,22 @@
-// Who decides whether a token is good looks up what it is bound to.
+// Lets token authenticators look up the objects that a token is bound to.
 import type { StoredEntry } from '../storage/cache/entry.js';
 
-/** An object of core/v1, by `name` or `namespace/name`; undefined: there is none. */
+/** Finds a core/v1 object by `name` or `namespace/name`. Returns undefined if it does not exist. */
 export type FindObject = (
   plural: string,
   path: string,
 ) => StoredEntry | Promise<StoredEntry | undefined> | undefined;
 
-/** Which one it is, and whether it is being deleted. */
+/** The UID and deletion state of a bound object. */
 export interface Life {
   readonly uid: string;
   readonly deletionTimestamp: string | undefined;
 }
 
-/** Asked with every request of a token. A Pod may have a megabyte of managed fields to look past, so it is read once. */
+/**
+ * Caches the state per entry, because it is needed for every request with a bound token, and
+ * reading a Pod's metadata can mean scanning a megabyte of managedFields.
+ */
 const lives = new WeakMap<StoredEntry, Life>();
 
 export function lifeOf(entry: StoredEntry): Life {

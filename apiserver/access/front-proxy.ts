@@ -6,14 +6,14 @@ import { authenticated } from './implied-groups.js';
 export interface FrontProxyRules {
   /** The common names that a proxy may have. An empty list allows any name. */
   readonly allowedNames: readonly string[];
-  /** Names of headers, in lower case; of several the first that is there counts. */
+  /** Lowercase header names. For the user name and the UID, the first non-empty header wins. */
   readonly userHeaders: readonly string[];
   readonly uidHeaders: readonly string[];
   readonly groupHeaders: readonly string[];
   readonly extraPrefixes: readonly string[];
 }
 
-/** By names in lower case, repeated headers apart. */
+/** Headers by lowercase name, with the values of a repeated header kept separate. */
 export type DistinctHeaders = Readonly<Record<string, string[] | undefined>>;
 
 export class FrontProxy {
@@ -28,7 +28,7 @@ export class FrontProxy {
     return allowedNames.length === 0 || allowedNames.includes(commonName);
   }
 
-  /** Undefined: the headers name nobody. */
+  /** Returns the user that the headers name, or undefined if they name none. */
   userOf(headers: DistinctHeaders): UserInfo | undefined {
     const { userHeaders, uidHeaders, groupHeaders, extraPrefixes } = this.#rules;
     const first = (names: readonly string[]): string =>
@@ -43,13 +43,13 @@ export class FrontProxy {
   }
 }
 
-/** What is sent as UTF-8, as names are, Node reads as Latin-1. */
+/** Decodes header values as UTF-8. Node.js reads them as Latin-1. */
 export const headerTexts = (values: readonly string[] = []): readonly string[] =>
   values.map((value) => Buffer.from(value, 'latin1').toString());
 
 /**
- * Further facts about a user, from headers whose names begin so. Names that read the same, as `a` and `%61`, are one key with the values
- * of both.
+ * Reads a user's extra fields from the headers that have one of the prefixes. Keys that decode to
+ * the same string, such as `a` and `%61`, are merged.
  */
 export function extraIn(
   headers: DistinctHeaders,
@@ -65,7 +65,7 @@ export function extraIn(
   return Object.fromEntries(extra);
 }
 
-/** Keys of extra facts travel percent-encoded because header names cannot hold every character. */
+/** Extra keys are percent-encoded, because header names cannot contain every character. */
 function unescapeKey(key: string): string {
   try {
     return decodeURIComponent(key);

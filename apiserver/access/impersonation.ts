@@ -1,26 +1,27 @@
-// Who may act as somebody else. The verb `impersonate` lets him do all that the other may. Those of KEP-5284 come in pairs:
-// `impersonate:MODE` says as whom, `impersonate-on:MODE:VERB` what he may do then, and a request must be covered by both.
+// Authorizes impersonation. The `impersonate` verb grants all permissions of the target user.
+// Constrained impersonation (KEP-5284) requires two verbs: `impersonate:MODE` for the identity, and
+// `impersonate-on:MODE:VERB` for the action.
 import { ApiError } from '../object/api-error.js';
 import { isDns1123Subdomain, isDomainPrefixedPath } from '../object/names.js';
 import { mastersGroup, type UserInfo } from '../object/user-info.js';
 import { demand, refusal, type Attributes, type Authorizer, type Decision } from './authorizer.js';
 import { nodeOfAccount, serviceAccountOf, withImpliedGroups } from './implied-groups.js';
 
-/** Something that a request says of whom it is to count as: a right is a right to say it. */
+/** One attribute of the impersonated identity. Each attribute is authorized separately. */
 interface Claim {
   readonly plural: 'users' | 'groups' | 'uids' | 'userextras' | 'serviceaccounts' | 'nodes';
   readonly name: string;
   readonly namespace?: string;
   readonly subresource?: string;
-  /** Why nobody may say it for single actions, whatever his rights. */
+  /** If set, constrained impersonation never allows this attribute, and this is the reason. */
   readonly never?: string;
 }
 
-/** What sort of user it is, as verbs name it. */
+/** A constrained impersonation mode. Its name appears in the verbs. */
 interface Mode {
   readonly name: 'user-info' | 'serviceaccount' | 'arbitrary-node' | 'associated-node';
   readonly claims: readonly Claim[];
-  /** Groups that come with the name, where none can be asked for. */
+  /** The groups implied by the user name, in modes where the client cannot request groups. */
   readonly groups?: readonly string[];
 }
 
@@ -30,8 +31,10 @@ const nodePrefix = 'system:node:';
 const nodesGroup = 'system:nodes';
 
 /**
- * The user that a request counts as whose sender asks to be `target`. `action`: what it is about to do, asked for its sender.
- * `byAction`: whether the verbs of KEP-5284 count. Throws the refusal.
+ * Authorizes the impersonation of `target` and returns the effective user.
+ * @param action The request's attributes, with the impersonating user as `user`.
+ * @param allowConstrained Whether the verbs of KEP-5284 are considered.
+ * @throws ApiError if the impersonation is not allowed.
  */
 export async function actAs(
   authorizer: Authorizer,
@@ -49,7 +52,8 @@ export async function actAs(
       const user = withImpliedGroups({ ...target, groups: mode.groups ?? target.groups });
       return { ...user, impersonation: { sender: action.user, target, constraint } };
     }
-    // Who has one right of the two is told of the other, and not of one that would let him do everything.
+    // If the user has one of the two permissions, report the other as missing instead of the
+    // unconstrained `impersonate` verb.
     if (notAction === undefined || notUser === undefined) half ??= notAction ?? notUser;
   }
   const rights = unconstrained(action, target);
@@ -61,8 +65,9 @@ export async function actAs(
 }
 
 /**
- * For what a request does beside the action that it was let in for: its user must be allowed to, and whoever acts as him for
- * single actions must be for this one, too. Throws the refusal.
+ * Authorizes an additional action that a request performs. Under constrained impersonation, the
+ * impersonating user must also be allowed to impersonate for that action.
+ * @throws ApiError if the action is not allowed.
  */
 export async function demandAlso(authorizer: Authorizer, action: Attributes): Promise<void> {
   await demand(authorizer, action);
@@ -76,7 +81,10 @@ async function demandOfSender(authorizer: Authorizer, action: Attributes): Promi
   await actAs(authorizer, { ...action, user: sender }, target, true);
 }
 
-/** The same for who asks what a user may do, instead of what to demand of him. */
+/**
+ * Wraps an authorizer with the checks of `requireAuthorized`, for callers that need a decision
+ * instead of an exception.
+ */
 export const askingSenders = (authorizer: Authorizer): Authorizer => ({
   authorize: (action) =>
     action.user.impersonation === undefined
@@ -105,8 +113,9 @@ async function refusalOfSender(
 }
 
 /**
- * Somebody acts as him who may do so for single actions only: what his groups alone would allow is not meant. However many actions
- * they are, only the plain verb makes them all.
+ * Returns true if the user is impersonated by a user who has only constrained impersonation
+ * permissions. Privileges that come from group membership alone must not apply then. Only the plain
+ * `impersonate` verb lifts this restriction, however many actions are allowed.
  */
 export async function isActedAsInPart(
   authorizer: Authorizer,
@@ -118,18 +127,21 @@ export async function isActedAsInPart(
   return (await refused(authorizer, unconstrained(action, target))) !== undefined;
 }
 
-/** For pages that show everything. */
+/** Returns true if the user may access endpoints that expose all data. */
 export const isAdministrator = async (authorizer: Authorizer, user: UserInfo): Promise<boolean> =>
   user.groups.includes(mastersGroup) && !(await isActedAsInPart(authorizer, user));
 
-/** Those that fit, the narrowest first. Accounts and nodes are what their names say: who claims more of them has no mode. */
+/**
+ * Yields the applicable modes, narrowest first. ServiceAccounts and nodes are identified by name
+ * alone, so no mode applies if the request also sets a UID, groups or extra fields.
+ */
 function* modesOf(target: UserInfo, sender: UserInfo): Generator<Mode> {
   const { name } = target;
   if (name.startsWith(nodePrefix)) {
     const node = name.slice(nodePrefix.length);
     if (claimsMore(target) || isDns1123Subdomain(node).length > 0) return;
     const groups = [nodesGroup];
-    // The right to be one's own node is for all nodes.
+    // The permission to impersonate the associated node is not tied to a node name.
     if (nodeOfAccount(sender) === node)
       yield { name: 'associated-node', claims: [{ plural: 'nodes', name: '*' }], groups };
     yield { name: 'arbitrary-node', claims: [{ plural: 'nodes', name: node }], groups };
@@ -143,7 +155,10 @@ function* modesOf(target: UserInfo, sender: UserInfo): Generator<Mode> {
   }
 }
 
-/** Who may act as members of any group for single actions is no administrator by it. */
+/**
+ * Yields the attributes that constrained impersonation never allows. In particular, permission to
+ * impersonate any group does not extend to system:masters.
+ */
 function* neverSaid({ groups, extra }: UserInfo): Generator<Claim> {
   const plural = 'groups';
   if (groups.includes(''))
@@ -163,7 +178,7 @@ function faultOfExtra(key: string, values: readonly string[]): string | undefine
   const [fault] = isDomainPrefixedPath(key);
   if (fault !== undefined)
     return `impersonating an invalid key in extra is not allowed: extra.key: Invalid value: ${JSON.stringify(key)}: ${fault}`;
-  // Escaped, as in `%41`: names of headers have no case.
+  // Header names are case-insensitive, so an uppercase letter must have been escaped, as in `%41`.
   if (key !== key.toLowerCase())
     return `impersonating a non-lowercase key in extra is not allowed: ${JSON.stringify(key)}`;
   return values.includes('')
@@ -174,7 +189,7 @@ function faultOfExtra(key: string, values: readonly string[]): string | undefine
 const claimsMore = ({ uid, groups, extra }: UserInfo): boolean =>
   uid !== '' || groups.length > 0 || Object.keys(extra).length > 0;
 
-/** The name first. */
+/** Lists the attributes of an identity, starting with the user name. */
 function claimsOf({ name, uid, groups, extra }: UserInfo): readonly Claim[] {
   const account = serviceAccountOf(name);
   return [
@@ -202,7 +217,10 @@ async function refusedClaim(
   return undefined;
 }
 
-/** The verb is older than the group, and so are some of what it is asked for. */
+/**
+ * Returns the checks for the plain `impersonate` verb. Users, groups and ServiceAccounts are in the
+ * core API group, because the verb predates authentication.k8s.io.
+ */
 const unconstrained = (action: Attributes, target: UserInfo): Attributes[] =>
   claimsOf(target).map((claim) => {
     const isLater = claim.plural === 'uids' || claim.plural === 'userextras';

@@ -1,4 +1,5 @@
-// The groups that a name brings along for who acts as somebody: by impersonation, or as a user of the local client.
+// Computes the groups that a user name implies, for impersonated users and users of the local
+// client.
 import { isDns1123Label, isDns1123Subdomain } from '../object/names.js';
 import {
   anonymous,
@@ -7,16 +8,22 @@ import {
   type UserInfo,
 } from '../object/user-info.js';
 
-/** Everybody belongs to one of the two groups that tell authenticated users from anonymous ones. */
+/**
+ * Adds the implied groups, so that every user is in system:authenticated or system:unauthenticated.
+ */
 export function withImpliedGroups(target: UserInfo): UserInfo {
-  // Whoever acts for somebody may name a group a thousand times: its roles would count as often.
+  // An impersonating client can repeat a group many times, and its roles would be evaluated once
+  // per repetition.
   const groups = [...new Set(groupsOf(target))];
   const implied = target.name === anonymous.name ? unauthenticatedGroup : authenticatedGroup;
   if (!groups.includes(implied) && !groups.includes(unauthenticatedGroup)) groups.push(implied);
   return { ...target, groups };
 }
 
-/** Those that are given; a service account for whom none are has its own, as with its token. */
+/**
+ * Returns the specified groups. A ServiceAccount without any gets the groups that its token would
+ * have.
+ */
 export function groupsOf({
   name,
   groups = [],
@@ -31,25 +38,31 @@ export function groupsOf({
 }
 
 /**
- * The groups of a user who came with credentials, unless they say that he is to count as one who has none: a proxy says so of callers
- * whom it does not know.
+ * Adds system:authenticated to the groups, unless the user is marked as anonymous. A front proxy
+ * does that for clients that it could not authenticate.
  */
 export const authenticated = (name: string, groups: readonly string[]): readonly string[] =>
   name === anonymous.name || groups.includes(unauthenticatedGroup)
     ? groups
     : [...new Set([...groups, authenticatedGroup])];
 
-/** Only of names that an account can have: who may act as the accounts of a namespace is to be nobody else. */
+/**
+ * Parses a ServiceAccount user name. Invalid names are rejected, so that permission to impersonate
+ * the ServiceAccounts of a namespace cannot be used to become any other user.
+ */
 export function serviceAccountOf(user: string): { namespace: string; name: string } | undefined {
   const [, namespace = '', name = ''] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user) ?? [];
   const faults = [...isDns1123Label(namespace), ...isDns1123Subdomain(name)];
   return faults.length > 0 ? undefined : { namespace, name };
 }
 
-/** In the token of a Pod's service account: the node that the Pod runs on. */
+/** The extra key that holds the node name in a Pod-bound ServiceAccount token. */
 const nodeNameExtra = 'authentication.kubernetes.io/node-name';
 
-/** Where the Pod runs whose account this is; undefined: nobody has said so, or it is no account. */
+/**
+ * Returns the node of the Pod that a ServiceAccount's token is bound to. Returns undefined if the
+ * node is unknown or the user is not a ServiceAccount.
+ */
 export function nodeOfAccount({ name, extra }: UserInfo): string | undefined {
   const [node, ...others] = extra[nodeNameExtra] ?? [];
   return others.length === 0 && serviceAccountOf(name) !== undefined ? node : undefined;

@@ -1,4 +1,4 @@
-// The authorizers that go by no rules: AlwaysAllow and AlwaysDeny. Who else there is: cluster/trust/authorizers.ts.
+// The AlwaysAllow and AlwaysDeny authorizers.
 import { unauthenticatedGroup, type UserInfo } from '../object/user-info.js';
 import {
   isPublicPath,
@@ -24,7 +24,7 @@ const everything: HeldRules = {
   missing: '',
 };
 
-/** Everything for whoever is authenticated, public paths for the rest. */
+/** Allows everything for authenticated users, and only the public paths for anonymous ones. */
 export const alwaysAllow: Mode = {
   authorize: ({ user, resource, path }) =>
     isKnown(user) || (resource === undefined && isPublicPath(path)) ? allowed : denied,

@@ -1,4 +1,5 @@
-// CountedPairs: which things belong together, each pair as often as it was added: a Secret may belong to a node by many Pods.
+// A set of reference-counted graph edges. An edge can be added more than once, because several Pods
+// can link the same Secret to a node.
 
 type Counts = Map<string, number>;
 
@@ -7,7 +8,7 @@ const none: ReadonlyMap<string, number> = new Map();
 export class CountedPairs {
   readonly #of = new Map<string, Counts>();
 
-  /** All that were paired with it. */
+  /** Returns the targets of the edges from `key`, with their reference counts. */
   of(key: string): ReadonlyMap<string, number> {
     return this.#of.get(key) ?? none;
   }

@@ -1,4 +1,4 @@
-// Tells the graph of nodes what the watch caches know, and each change from then on.
+// Populates the node authorizer's graph from the watch caches and keeps it up to date.
 import type { KubeObject } from '../../object/kube-object.js';
 import { inform } from '../../storage/informer.js';
 import type { Followed } from '../rbac/rbac.js';
@@ -6,7 +6,7 @@ import type { NodeGraph } from './node-graph.js';
 
 type Tell = (graph: NodeGraph, path: string, object: KubeObject | undefined) => void;
 
-/** What names its node itself. */
+/** Returns the handler for a resource that names its node in `spec.nodeName`. */
 const named =
   (plural: string): Tell =>
   (graph, path, object) => {
@@ -24,7 +24,7 @@ const tells: Readonly<Record<string, Tell>> = {
   'resourceslices.resource.k8s.io': named('resourceslices'),
 };
 
-/** Resolves when all that there is now was told. */
+/** Starts the informers and resolves when they have synced. */
 export async function followNodes(
   graph: NodeGraph,
   { catalog, caches, signal }: Followed,

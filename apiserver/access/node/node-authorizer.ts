@@ -1,5 +1,6 @@
-// The authorizer Node (--authorization-mode=Node,RBAC): a kubelet reads what the Pods on its node refer to, its own Node, Pods and lease,
-// and what every node needs. What it writes there is checked by the admission plugin NodeRestriction.
+// The Node authorizer (--authorization-mode=Node,RBAC). A kubelet may access its own Node, Pods and
+// Lease, the objects that its Pods reference, and the resources that every node needs. The
+// NodeRestriction admission plugin checks the content of its writes.
 import { nothing } from '../modes.js';
 import type { Followed } from '../rbac/rbac.js';
 import { allows } from '../rbac/policy-rule.js';
@@ -24,12 +25,12 @@ const noOpinion: Decision = { allowed: false, reason: '' };
 
 export class NodeAuthorizer implements Authorizer, RuleResolver {
   readonly #graph = new NodeGraph();
-  /** What all nodes may, whatever runs there. */
+  /** The rules that apply to all nodes, regardless of their Pods. */
   readonly #shared: readonly PolicyRule[];
-  /** Until all is known that there is now; then undefined. */
+  /** Pending until the graph has synced, and undefined afterwards. */
   #starting: Promise<void> | undefined;
 
-  /** `shared`: those of the role system:node. */
+  /** @param staticRules The rules of the system:node ClusterRole. */
   constructor(shared: readonly PolicyRule[]) {
     this.#shared = shared;
   }

@@ -1,8 +1,10 @@
-// NodeGraph: which objects a node has to do with. It is told of each Pod, volume, attachment and slice of devices by the watch caches:
+// The graph of objects that are related to each node. It is built from Pods, PersistentVolumes,
+// VolumeAttachments and ResourceSlices:
 //
-//   node ← Pod ← Secret, ConfigMap, ServiceAccount, ResourceClaim, PersistentVolumeClaim ← PersistentVolume ← Secret
+//   node ← Pod ← Secret, ConfigMap, ServiceAccount, ResourceClaim, PVC
+//   PVC ← PersistentVolume ← Secret
 //
-// A change costs as much as the object refers to; a question reads a few maps.
+// An update costs time proportional to the object's references. A query reads a few maps.
 import { mirrorAnnotation } from '../../kinds/pod/annotations.js';
 import { referencesOf } from '../../kinds/pod/references.js';
 import { child, text } from '../../kinds/rules/fields.js';
@@ -12,30 +14,30 @@ import { secretsOfVolume } from './volume-secrets.js';
 
 interface PodOnNode {
   readonly node: string;
-  /** `secrets/default/a`, each once. */
+  /** The distinct objects that the Pod references, such as `secrets/default/a`. */
   readonly keys: readonly string[];
 }
 
 interface BoundVolume {
-  /** `namespace/name` */
+  /** The `namespace/name` of the PVC. */
   readonly claim: string;
   readonly secrets: readonly string[];
 }
 
 export class NodeGraph {
-  /** By the path of each. */
+  /** Keyed by `namespace/name`. */
   readonly #pods = new Map<string, PodOnNode>();
   readonly #volumes = new Map<string, BoundVolume>();
-  /** `volumeattachments/a` -> the node that its spec names. */
+  /** Maps a key such as `volumeattachments/a` to the node in the object's spec. */
   readonly #named = new Map<string, string>();
-  /** `secrets/default/a` -> nodes, by way of Pods. */
+  /** Edges from a key such as `secrets/default/a` to the nodes whose Pods reference the object. */
   readonly #nodes = new CountedPairs();
-  /** Node -> paths of the claims that its Pods use. */
+  /** Edges from a node to the PVCs that its Pods use. */
   readonly #claims = new CountedPairs();
   readonly #volumesOfClaims = new CountedPairs();
   readonly #volumesOfSecrets = new CountedPairs();
 
-  /** Undefined: it is gone. */
+  /** Updates a Pod's edges. `pod` is undefined if the Pod was deleted. */
   setPod(path: string, pod: KubeObject | undefined): void {
     const before = this.#pods.get(path);
     const after = pod && onNode(pod);
@@ -65,14 +67,14 @@ export class NodeGraph {
     else this.#volumes.set(name, after);
   }
 
-  /** What names its node itself. `key`: `resourceslices/a`. */
+  /** Updates an object that has `spec.nodeName`. `key` is, for example, `resourceslices/a`. */
   setNamed(key: string, object: KubeObject | undefined): void {
     const node = text(object, 'spec', 'nodeName');
     if (node === '') this.#named.delete(key);
     else this.#named.set(key, node);
   }
 
-  /** `path`: `namespace/name`, or `name`. */
+  /** Returns true if the object is related to the node. `path` is `namespace/name` or `name`. */
   isRelated(node: string, plural: string, path: string): boolean {
     if (plural === 'pods') return this.#pods.get(path)?.node === node;
     if (plural === 'persistentvolumes') {
@@ -87,7 +89,10 @@ export class NodeGraph {
     );
   }
 
-  /** Whether a volume that is used on the node needs the Secret: one may open thousands, a node uses few. */
+  /**
+   * Returns true if a volume on the node needs the Secret. The search starts at the node, because a
+   * node uses few volumes while a Secret may serve thousands.
+   */
   #opensVolume(node: string, secret: string): boolean {
     const opened = this.#volumesOfSecrets.of(secret);
     if (opened.size === 0) return false;
@@ -100,7 +105,10 @@ export class NodeGraph {
 
 const claims = 'persistentvolumeclaims/';
 
-/** Undefined: it has no node yet. A mirror pod is told of by the node itself, which must gain nothing by it. */
+/**
+ * Returns the Pod's node and references, or undefined if it is not scheduled. References of a
+ * mirror Pod are ignored, because the node creates it and could otherwise grant itself access.
+ */
 function onNode(pod: KubeObject): PodOnNode | undefined {
   const node = text(pod, 'spec', 'nodeName');
   if (node === '') return undefined;

@@ -1,27 +1,32 @@
-// What a kubelet may do with the kinds that concern its node, and what it is told otherwise. Each kind has its lines: the first one that is for
-// the verb and the subresource decides, by its conditions; where there is none, the kubelet may not. What node-authorizer.ts finds no kind
-// for here is the same for all nodes.
+// The Node authorizer's rules for node-related resources. The first rule that matches the verb and
+// subresource decides, based on its conditions. If no rule matches, the request is not allowed.
+// Resources that are not listed here fall under the static rules for all nodes.
 import { selects, type ReadSelection } from '../selection.js';
 import type { NodeGraph } from './node-graph.js';
 
-/** The node `node` asks. */
+/** A resource request from the kubelet of `node`. */
 export interface Question {
   readonly node: string;
   readonly verb: string;
-  /** Without its group. */
+  /** The resource name without its API group. */
   readonly plural: string;
   readonly subresource: string;
-  /** '' is none, for the name, too. */
+  /** The namespace and the name are empty if the request has none. */
   readonly namespace: string;
   readonly name: string;
   readonly selection?: ReadSelection | undefined;
   readonly graph: NodeGraph;
 }
 
-/** Why not. Undefined: nothing is against it. '': it may not, and no reason is told. */
+/**
+ * Returns undefined if the condition holds, and otherwise the denial reason, which may be empty.
+ */
 type Condition = (question: Question) => string | undefined;
 
-/** Verbs, parted by spaces, and the subresource: '' is the object itself, `any` is every one. */
+/**
+ * Space-separated verbs, a subresource and conditions. An empty subresource means the object
+ * itself, and `any` matches everything.
+ */
 type Line = readonly [verbs: string, subresource: string, ...conditions: readonly Condition[]];
 
 const any = '*';
@@ -33,7 +38,7 @@ const never = (why: string) => () => why;
 const placed: Condition = ({ namespace }) =>
   namespace === '' ? 'can only read namespaced object of this type' : undefined;
 
-/** It has to do with a Pod on the node. */
+/** Requires the object to be related to the node in the graph. */
 const own: Condition = ({ graph, node, plural, namespace, name }) => {
   if (name === '') return 'No Object name found';
   const path = namespace === '' ? name : `${namespace}/${name}`;
@@ -42,7 +47,7 @@ const own: Condition = ({ graph, node, plural, namespace, name }) => {
     : `no relationship found between node '${node}' and this object`;
 };
 
-/** It is called as the node is. */
+/** Requires the object to have the same name as the node. */
 const namesake =
   (kind: string): Condition =>
   ({ node, name }) =>
@@ -91,7 +96,10 @@ const ofVolume: readonly Line[] = [
   [any, any, never('can only get individual resources of this type')],
 ];
 
-/** By plural and group. Whose own it is that is written is checked by the admission plugin NodeRestriction, which sees the object. */
+/**
+ * Keyed by `resource.group`. The NodeRestriction admission plugin, which sees the object, checks
+ * that a written object belongs to the node.
+ */
 const lines: Readonly<Record<string, readonly Line[]>> = {
   secrets: ofPod,
   configmaps: ofPod,
@@ -160,7 +168,7 @@ function ruleOf(ofKind: readonly Line[]): Condition {
   };
 }
 
-/** By plural and group, `leases.coordination.k8s.io`. */
+/** The compiled rules, keyed by `resource.group`, such as `leases.coordination.k8s.io`. */
 export const rules: Readonly<Record<string, Condition>> = Object.fromEntries(
   Object.entries(lines).map(([kind, ofKind]) => [kind, ruleOf(ofKind)]),
 );

@@ -1,8 +1,9 @@
-// The Secrets that a kubelet needs to mount a PersistentVolume, as `namespace/name`. Those that only controllers need are not among them.
+// Lists the Secrets that a kubelet needs to mount a PersistentVolume. Secrets that only controllers
+// need are excluded.
 import { child, text } from '../../kinds/rules/fields.js';
 import type { KubeObject } from '../../object/kube-object.js';
 
-/** `spec.<source>.<reference>` */
+/** Secret references, as `spec.<source>.<reference>`. */
 const references: readonly (readonly [string, string])[] = [
   ['cephfs', 'secretRef'],
   ['cinder', 'secretRef'],
@@ -16,7 +17,7 @@ const references: readonly (readonly [string, string])[] = [
   ['csi', 'nodeExpandSecretRef'],
 ];
 
-/** Where no namespace is named, it is that of the claim. */
+/** Returns the Secrets as `namespace/name`. The namespace defaults to that of the bound PVC. */
 export function secretsOfVolume(volume: KubeObject): readonly string[] {
   const spec = child(volume, 'spec');
   const ofClaim = text(spec, 'claimRef', 'namespace');

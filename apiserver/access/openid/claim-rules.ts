@@ -1,5 +1,6 @@
-// What is made of a token's claims: who the user is, and on which conditions. Most of it comes from a claim or from an expression, never from
-// both; `faults` has a row for each such place, and says what is wrong by which of the two is given.
+// Parses and validates the claim mappings and validation rules of a JWT authenticator. Most fields
+// take either a claim or a CEL expression, but not both. `validators` lists the check for each
+// field and each combination.
 import { types } from '../../cel/check/types.js';
 import { child, children, optionalText, text } from '../../kinds/rules/fields.js';
 import { invalid, required, type FieldError } from '../../object/field-error.js';
@@ -9,13 +10,13 @@ import type { Expressed } from '../expressed.js';
 import { compileExpression, usesClaim, type CompileOptions } from './expressions.js';
 import { Repeats } from './repeats.js';
 
-/** Where something comes from. The prefix is put in front of what the claim says. */
+/** The source of a user attribute. `prefix` is prepended to the claim's value. */
 export type Source =
   | { readonly type: 'claim'; readonly claim: string; readonly prefix: string }
   | ({ readonly type: 'expression' } & Expressed);
 
 export interface Condition extends Expressed {
-  /** What is told when it does not hold. */
+  /** The error message for when the expression is not true. */
   readonly message: string;
 }
 
@@ -23,9 +24,9 @@ export interface ClaimRules {
   readonly username: Source;
   readonly groups: Source | undefined;
   readonly uid: Source | undefined;
-  /** By key. */
+  /** The expression for each extra key. */
   readonly extra: ReadonlyMap<string, Expressed>;
-  /** Claims, and what each must say. */
+  /** Required claims and their values. */
   readonly demanded: ReadonlyMap<string, string>;
   readonly claimConditions: readonly Condition[];
   readonly userConditions: readonly Condition[];
@@ -52,7 +53,7 @@ const barred =
   (name: string, given: Given): Fault =>
   (entry, field) => {
     const value = optionalText(entry, name);
-    // An empty prefix says something: that there is to be none.
+    // An empty prefix counts as set: it explicitly disables prefixing.
     return value === undefined || (value === '' && name !== 'prefix')
       ? undefined
       : invalid(`${field}.${name}`, value, `may not be specified when ${given} is set`);
@@ -84,7 +85,7 @@ const faults = {
   },
 } satisfies Readonly<Record<string, Partial<Readonly<Record<Given, Fault>>>>>;
 
-/** Tells what is wrong with what is given. */
+/** Validates a claim-or-expression entry and returns which of the two is set. */
 function look(row: keyof typeof faults, entry: Parent, field: string, errors: FieldError[]): Given {
   const given = givenIn(entry);
   const ofRow: Partial<Readonly<Record<Given, Fault>>> = faults[row];
@@ -93,7 +94,10 @@ function look(row: keyof typeof faults, entry: Parent, field: string, errors: Fi
   return given;
 }
 
-/** Undefined: there is none, or what is wrong was added to `errors`. */
+/**
+ * Returns undefined if the mapping is absent or invalid. Validation errors are appended to
+ * `errors`.
+ */
 function sourceOf(
   name: 'username' | 'groups' | 'uid',
   mappings: Parent,
@@ -177,7 +181,10 @@ function ofClaims(
 const readsVerified = ({ expression }: Expressed): boolean =>
   usesClaim(expression, 'email_verified');
 
-/** Anybody may name an address: a user is called by one only where something asks whether it is his. */
+/**
+ * Requires some expression to use `email_verified` if the user name comes from `email`, because a
+ * user can claim any unverified address.
+ */
 function checkMail(
   username: Source | undefined,
   others: readonly Expressed[],
@@ -195,10 +202,10 @@ function checkMail(
   );
 }
 
-/** Of a user whose name is wrong already: nothing is made of it. */
+/** A placeholder for an invalid user name mapping. It is never evaluated. */
 const nobody: Source = { type: 'claim', claim: '', prefix: '' };
 
-/** `entry` is one of `jwt`. What is wrong is added to `errors`; then the rules are of no use. */
+/** Parses one entry of `jwt`. If it appends to `errors`, the result must not be used. */
 export function claimRules(entry: JsonObject, field: string, errors: FieldError[]): ClaimRules {
   const { demanded, claimConditions } = ofClaims(entry, field, errors);
   const mappings = child(entry, 'claimMappings');

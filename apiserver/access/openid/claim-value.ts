@@ -1,4 +1,5 @@
-// Claims as values of CEL, as kube-apiserver shows them: every number is a double, and `claims.a__dot__b` is the claim `a.b`.
+// Exposes JWT claims as CEL values. As in kube-apiserver, every number is a double, and
+// `claims.a__dot__b` refers to the claim `a.b`.
 import { ownValue } from '../../object/json.js';
 import type { Json, JsonObject } from '../../object/kube-object.js';
 import { unescapedName } from '../../cel/schema/names.js';

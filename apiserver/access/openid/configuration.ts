@@ -1,5 +1,5 @@
-// AuthenticationConfiguration (apiserver.config.k8s.io): whose tokens are taken, and what is made of them. The --oidc-* flags say
-// the same of one issuer, so they become such an object, too. Read next: rules.ts (what is checked), issuers.ts (what is done).
+// Parses the AuthenticationConfiguration file (apiserver.config.k8s.io), and converts the --oidc-*
+// flags to an equivalent configuration with one issuer.
 import {
   readConfigFile,
   struct,
@@ -42,10 +42,10 @@ const configuration: ConfigKind = {
   }),
 };
 
-/** Throws an Error that says what is wrong. */
+/** @throws Error if the file is malformed. */
 export const parseConfiguration = (text: string): JsonObject => readConfigFile(text, configuration);
 
-/** What the --oidc-* flags say; texts that were not given are ''. */
+/** The values of the --oidc-* flags. Unset string flags are empty. */
 export interface OidcOptions {
   readonly issuerUrl: string;
   readonly clientId: string;
@@ -56,7 +56,7 @@ export interface OidcOptions {
   readonly requiredClaims: Readonly<Record<string, string>>;
 }
 
-/** `authority`: PEM, '' for the system's. */
+/** @param caBundle A PEM bundle, or an empty string to use the system's root CAs. */
 export function configurationOfOptions(options: OidcOptions, authority: string): JsonObject {
   const { issuerUrl: url, clientId, usernameClaim, groupsClaim, groupsPrefix } = options;
   return {
@@ -75,7 +75,10 @@ export function configurationOfOptions(options: OidcOptions, authority: string):
   };
 }
 
-/** Names of an issuer are its own unless somebody says otherwise: only an e-mail address means the same everywhere. */
+/**
+ * By default, user names are prefixed with the issuer URL, because only an email address is unique
+ * across issuers.
+ */
 function prefixOf({ issuerUrl, usernameClaim, usernamePrefix }: OidcOptions): string {
   if (usernamePrefix === '-') return '';
   return usernamePrefix === '' && usernameClaim !== 'email' ? `${issuerUrl}#` : usernamePrefix;

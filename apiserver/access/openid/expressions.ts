@@ -1,4 +1,5 @@
-// The expressions of an AuthenticationConfiguration: of a token's `claims`, or of the `user` that was made of them.
+// Compiles the CEL expressions of an AuthenticationConfiguration. An expression sees either the
+// token's `claims` or the mapped `user`.
 import { compile, CompileError, type Compiled } from '../../cel/kubernetes.js';
 import { listOf, mapOf, types, type Type } from '../../cel/check/types.js';
 import { isSame } from '../../cel/check/type-parts.js';
@@ -26,12 +27,12 @@ const variables = {
 
 export interface CompileOptions {
   readonly about: keyof typeof variables;
-  /** Undefined: anything. */
+  /** The required result type. If undefined, any type is accepted. */
   readonly wanted?: Type;
   readonly field: string;
 }
 
-/** Undefined: what is wrong was added to `errors`. */
+/** Returns undefined and appends to `errors` if the expression is invalid. */
 export function compileExpression(
   text: string,
   { about, wanted, field }: CompileOptions,
@@ -52,7 +53,7 @@ export function compileExpression(
   return undefined;
 }
 
-/** Whether an expression reads the claim of this name. */
+/** Returns true if the expression reads the named claim. */
 export function usesClaim(text: string, claim: string): boolean {
   const parsed = parse(new Source(text));
   if (!('expression' in parsed)) return false;

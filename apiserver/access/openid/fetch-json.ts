@@ -1,4 +1,4 @@
-// Reads a document of an issuer: over HTTPS alone, within some seconds, and not more than an issuer has to say.
+// Fetches a JSON document from an OIDC issuer over HTTPS, with a timeout and a size limit.
 import { request, type Agent } from 'node:https';
 import { parseJson } from '../../object/json.js';
 import { isJsonObject, type JsonObject } from '../../object/kube-object.js';
@@ -10,14 +10,15 @@ const redirectsMax = 10;
 /** Web application firewalls reject requests without a User-Agent. */
 const requestHeaders = { Accept: 'application/json', 'User-Agent': 'frontdesk' };
 
-/** Rejects with an Error that says what went wrong, also when there is no answer after `ms`. */
+/** @throws Error if the request fails or does not complete within `ms`. */
 export const fetchJson = (
   url: string,
   agent: Agent,
   ended: AbortSignal,
   ms = timeoutMs,
 ): Promise<JsonObject> =>
-  // Not AbortSignal.any: with that alone, Node 20 forgets the timeout at the next garbage collection.
+  // AbortSignal.any is avoided: on Node.js 20, a timeout signal that only it references is garbage
+  // collected.
   withEnds([ended, AbortSignal.timeout(ms)], (signal) => documentAt(url, agent, signal));
 
 async function documentAt(url: string, agent: Agent, signal: AbortSignal): Promise<JsonObject> {
@@ -47,10 +48,11 @@ function answerOf(url: string, agent: Agent, signal: AbortSignal): Promise<Answe
     const fail = (error: Error): void => {
       reject(new Error(`Get ${JSON.stringify(url)}: ${error.message}`, { cause: error }));
     };
-    // Throws for another scheme: keys that anybody on the way could replace are none.
+    // This throws for any scheme but HTTPS, because keys fetched without TLS could be replaced in
+    // transit.
     const sent = request(url, { agent, signal, headers: requestHeaders });
     sent.once('error', fail);
-    // No other event tells that the answer was this one.
+    // No other event is emitted for a 101 response.
     sent.once('upgrade', (_response, socket) => {
       socket.destroy();
       fail(new Error('the issuer has switched to another protocol'));

@@ -1,6 +1,6 @@
-// The keys that an issuer signs with (OpenID Connect Discovery 1.0, RFC 7517). An issuer that is away is asked again until it
-// answers. Its keys are read anew now and then, and when a token comes that none of them has signed: but not for every such token,
-// since anybody can make one.
+// Caches an issuer's signing keys (OpenID Connect Discovery 1.0, RFC 7517). Discovery is retried
+// until it succeeds. The JWKS is refreshed periodically, and also when no cached key verifies a
+// token. The second kind of refresh is rate-limited, because any client can forge such a token.
 import { Agent } from 'node:https';
 import { compactVerify, createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
@@ -9,15 +9,15 @@ import { fetchJson } from './fetch-json.js';
 import type { IssuerRules } from './issuer-rules.js';
 
 const againMs = 10_000;
-/** A key that an issuer no longer names is good for as long. */
+/** The refresh interval. A key that the issuer has removed stays valid for up to this long. */
 const freshMs = 10 * 60_000;
-/** Of a token that does not say which one has signed it. */
+/** The maximum number of keys to try for a token that does not identify a single key. */
 const triedMax = 16;
 
 export interface Surroundings {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** An issuer does not answer as it should. */
+  /** Called when discovery or a JWKS request fails. */
   readonly tell: (issuer: string, error: unknown) => void;
 }
 
@@ -43,7 +43,7 @@ export class IssuerKeys {
     return this.#keys !== undefined;
   }
 
-  /** Resolves when there are keys, or with the signal. */
+  /** Retries discovery until keys are loaded or the signal aborts. */
   async find(): Promise<void> {
     const { clock, signal } = this.#surroundings;
     let told = '';
@@ -63,7 +63,10 @@ export class IssuerKeys {
     }
   }
 
-  /** What a token says, if one of the keys has signed it. Rejects with an Error. */
+  /**
+   * Verifies the token's signature and returns its payload.
+   * @throws Error if no key verifies it.
+   */
   async payloadOf(token: string, algorithms: readonly string[]): Promise<Uint8Array> {
     if (this.#keys === undefined) throw new Error('oidc: authenticator not initialized');
     const verified = await verify(token, this.#keys, algorithms);
@@ -76,7 +79,10 @@ export class IssuerKeys {
     return found;
   }
 
-  /** Also while no tokens come: the first one after a night may be of a key that was taken back in the evening. */
+  /**
+   * Refreshes even while no tokens arrive. Otherwise, the first token after an idle period could be
+   * verified with a revoked key.
+   */
   async #keepFresh(): Promise<void> {
     const { clock, signal } = this.#surroundings;
     for (;;) {
@@ -103,7 +109,10 @@ export class IssuerKeys {
     return keysUrl;
   }
 
-  /** Once at a time, for everybody who waits. False: those that are known stay. */
+  /**
+   * Refreshes the keys. Concurrent callers share one request. On failure, it returns false and
+   * keeps the cached keys.
+   */
   #ask(): Promise<boolean> {
     this.#asking ??= this.#learn().finally(() => {
       this.#asking = undefined;
@@ -123,7 +132,7 @@ export class IssuerKeys {
     }
   }
 
-  /** Unless nobody waits for it any more. */
+  /** Reports an error, unless the cache has been stopped. */
   #tell(error: unknown): void {
     const { signal, tell } = this.#surroundings;
     if (!signal.aborted) tell(this.#issuer.url, error);
@@ -157,7 +166,7 @@ function createKeySet(keys: Json | undefined): JWTVerifyGetKey {
   return ({ alg, kid }, token) => keySet({ alg, ...(kid ? { kid } : {}) }, token);
 }
 
-/** Undefined: none of them has signed it. */
+/** Returns the payload, or undefined if none of the keys signed the token. */
 async function verify(
   token: string,
   keys: JWTVerifyGetKey,

@@ -1,5 +1,4 @@
-// The issuer of an entry of `jwt`: how its keys are found, and for whom its tokens are. `faults` has a row for each thing that may be wrong
-// with one of its texts.
+// Parses and validates the `issuer` of a JWT authenticator: its URLs, CA bundle and audiences.
 import { X509Certificate } from 'node:crypto';
 import { text, texts } from '../../kinds/rules/fields.js';
 import { invalid, required, type FieldError } from '../../object/field-error.js';
@@ -9,17 +8,20 @@ import { Repeats } from './repeats.js';
 
 export interface IssuerRules {
   readonly url: string;
-  /** '': below `url`. */
+  /** If empty, the well-known path under `url` is used. */
   readonly discoveryUrl: string;
-  /** PEM of whom its servers are trusted by. Undefined: those that the system trusts. */
+  /**
+   * The PEM CA bundle that verifies the issuer's servers. If undefined, the system's root CAs are
+   * used.
+   */
   readonly authority: string | undefined;
-  /** A token is for one of these. */
+  /** A token must have at least one of these audiences. */
   readonly audiences: readonly string[];
 }
 
 interface Ground {
   readonly issuer: JsonObject | undefined;
-  /** Of the cluster's own service accounts: nobody else may speak for them. */
+  /** The cluster's ServiceAccount issuers, which an external issuer must not overlap with. */
   readonly ownIssuers: readonly string[];
 }
 
@@ -29,7 +31,7 @@ type Fault = readonly [isSo: Test, why: string | ((value: string, ground: Ground
 const isHttps = (url: string): boolean => /^https:/i.test(url);
 const isUnreadable = (url: string): boolean => isHttps(url) && !URL.canParse(url);
 
-/** Of a text that is no URL nothing else is told. */
+/** Forbids a URL component. The check is skipped for a URL that does not parse. */
 const part = (pattern: RegExp, what: string): Fault => [
   (url) => !isUnreadable(url) && pattern.test(url),
   `URL must not contain ${what}`,
@@ -50,7 +52,7 @@ const certificates = (pem: string): readonly string[] =>
 
 const egressTypes = ['controlplane', 'cluster'];
 
-/** By field, in the order in which they are told. What is '' is not looked at. */
+/** The checks for each field, in reporting order. Empty values are not checked. */
 const faults = {
   url: [
     [
@@ -94,7 +96,7 @@ function isCertificate(pem: string): boolean {
   }
 }
 
-/** What is wrong is added to `errors`. */
+/** Parses the issuer and appends validation errors to `errors`. */
 export function issuerRules(ground: Ground, field: string, errors: FieldError[]): IssuerRules {
   const { issuer } = ground;
   const read = (name: keyof typeof faults): string => {

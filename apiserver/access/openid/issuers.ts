@@ -1,5 +1,5 @@
-// Issuers: takes the tokens of other issuers (OpenID Connect), each by its own rules. The issuer that a token names decides who is
-// asked; it is believed when one of that issuer's keys has signed the token.
+// Authenticates JWTs from external OIDC issuers. The unverified `iss` claim selects the issuer,
+// whose keys must then verify the signature.
 import { setMaxListeners } from 'node:events';
 import { decodeProtectedHeader } from 'jose';
 import { parseJson } from '../../object/json.js';
@@ -14,7 +14,7 @@ import type { JwtRules } from './rules.js';
 import { checkClaims, issuerIn } from './token-claims.js';
 import { userOfClaims } from './user-of-claims.js';
 
-/** Neither `none` nor one with a shared secret. */
+/** The supported algorithms. `none` and the HMAC algorithms are deliberately excluded. */
 export const signingAlgorithms = ['ES', 'PS', 'RS'].flatMap((family) =>
   ['256', '384', '512'].map((bits) => family + bits),
 );
@@ -29,7 +29,10 @@ interface Issuer {
 
 export interface IssuersOptions extends Surroundings {
   readonly algorithms: readonly string[];
-  /** What this API is called: tokens of others name their own audiences, and are for it. */
+  /**
+   * The API server's audiences. An OIDC token is checked against its issuer's audiences, and then
+   * counts as valid for these.
+   */
   readonly audiences: readonly string[];
 }
 
@@ -41,7 +44,7 @@ export class Issuers implements TokenJudge {
   constructor(rules: readonly JwtRules[], options: IssuersOptions) {
     this.#options = options;
     this.#known = new Remembered(options.clock);
-    // Each issuer listens to it.
+    // Every issuer adds an abort listener.
     setMaxListeners(0, options.signal);
     this.#issuers = new Map(
       rules.map((each) => [
@@ -51,7 +54,10 @@ export class Issuers implements TokenJudge {
     );
   }
 
-  /** Resolves when all have answered, or with the signal; until then tokens of the others are refused. */
+  /**
+   * Resolves when all issuers have their keys or the signal aborts. An issuer's tokens are rejected
+   * until its keys are loaded.
+   */
   async find(): Promise<void> {
     await Promise.all([...this.#issuers.values()].map(({ keys }) => keys.find()));
   }
@@ -116,7 +122,7 @@ function headerOf(token: string): { readonly alg?: string | undefined } {
   }
 }
 
-/** As the token says, whose signature nobody has looked at; '': it is none. */
+/** Returns the unverified `iss` claim, or an empty string if the token is not a JWT. */
 function issuerOf(token: string): string {
   const parts = token.split('.', 4);
   if (parts.length !== 3) return '';

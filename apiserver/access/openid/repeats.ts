@@ -1,4 +1,4 @@
-// What may stand in a list once: the second time is told, and nothing else of it.
+// Reports a Duplicate field error for each repeated value in a list.
 import { duplicate, type FieldError } from '../../object/field-error.js';
 
 export class Repeats {
@@ -9,7 +9,7 @@ export class Repeats {
     this.#errors = errors;
   }
 
-  /** Whether it is there for the first time. */
+  /** Returns true if the value has not been seen before. Otherwise, it records an error. */
   isNew(value: string, field: string): boolean {
     if (this.#before.has(value)) {
       this.#errors.push(duplicate(field, value));

@@ -1,5 +1,5 @@
-// What an AuthenticationConfiguration says of who may come in, read once: whose tokens are taken (issuer-rules.ts), what is made of them
-// (claim-rules.ts), and where nobody is asked for one. All that is wrong is told at once.
+// Validates an AuthenticationConfiguration and compiles its JWT authenticators and anonymous access
+// settings. All errors are reported together.
 import { child, children, flag, text } from '../../kinds/rules/fields.js';
 import {
   forbiddenField,
@@ -17,16 +17,16 @@ export interface JwtRules extends ClaimRules {
   readonly issuer: IssuerRules;
 }
 
-/** Who comes without credentials. */
+/** Settings for requests without credentials. */
 export interface AnonymousRules {
   readonly isEnabled: boolean;
-  /** Where he may go; none: everywhere. */
+  /** The paths that allow anonymous requests. If empty, all paths do. */
   readonly paths: readonly string[];
 }
 
 export interface AuthenticationRules {
   readonly jwt: readonly JwtRules[];
-  /** Undefined: the file leaves it to --anonymous-auth. */
+  /** Undefined if the file has no `anonymous` field, in which case --anonymous-auth applies. */
   readonly anonymous: AnonymousRules | undefined;
 }
 
@@ -41,7 +41,10 @@ export const anonymousChanged = forbiddenField(
 
 const issuersMax = 64;
 
-/** `ownIssuers`: those of service accounts. Throws an Error with all that is wrong. */
+/**
+ * @param ownIssuers The cluster's ServiceAccount issuers.
+ * @throws Error that lists all validation errors.
+ */
 export function rulesOf(
   configuration: JsonObject,
   ownIssuers: readonly string[],

@@ -1,23 +1,30 @@
-// What a signed token says of itself: for whom it is, and how long it holds (OpenID Connect Core 1.0 §3.1.3.7).
+// Validates the standard claims of an ID token: issuer, audience and validity period (OpenID
+// Connect Core 1.0 §3.1.3.7).
 import { ownValue, stringifyJson } from '../../object/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import { goList } from '../rbac/missing-rules.js';
 import type { IssuerRules } from './issuer-rules.js';
 
-/** Clocks may differ so much for what has just begun; what has ended has ended. */
+/** The clock skew allowed for `nbf`. No skew is allowed for `exp`. */
 const leewayMs = 60_000;
 
-/** '': nobody. Google names itself in two ways. */
+/**
+ * Returns the `iss` claim, or an empty string. Google uses its issuer both with and without the
+ * scheme.
+ */
 export function issuerIn(claims: Json): string {
   const issuer = isJsonObject(claims) ? ownValue(claims, 'iss') : undefined;
   if (issuer === 'accounts.google.com') return `https://${issuer}`;
   return typeof issuer === 'string' ? issuer : '';
 }
 
-/** Go's time when there is none. */
+/** The zero value of Go's time.Time. */
 const neverMs = Date.parse('0001-01-01T00:00:00Z');
 
-/** When it ends. Throws an Error that says why it is not to be taken. */
+/**
+ * Returns the token's expiration in Unix milliseconds.
+ * @throws Error if a claim is invalid.
+ */
 export function checkClaims(
   claims: JsonObject,
   { url, audiences }: Pick<IssuerRules, 'url' | 'audiences'>,
@@ -58,11 +65,11 @@ function audiencesOf(value: Json | undefined): readonly string[] {
 
 const jsonNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 
-/** In milliseconds since 1970; the token has seconds. */
+/** Reads a time claim, which is in seconds, as Unix milliseconds. */
 function timeOf(claims: JsonObject, name: string): number | undefined {
   const value = ownValue(claims, name);
   if (value === undefined || value === null) return undefined;
-  // Some issuers quote it, and Go reads that as well.
+  // Some issuers send the number as a string, which Go also accepts.
   const seconds = typeof value === 'string' && jsonNumber.test(value) ? Number(value) : value;
   if (typeof seconds === 'number' && Number.isFinite(seconds)) return seconds * 1000;
   throw new Error(
@@ -77,7 +84,10 @@ function misread(value: Json, name: string, wanted: string): Error {
   );
 }
 
-/** A Date goes no further than the year 275760. */
+/**
+ * Formats a time as Go does. Times beyond the range of a Date (the year 275760) are printed as
+ * seconds.
+ */
 const goTime = (ms: number): string =>
   Math.abs(ms) > 8.64e15
     ? `${ms / 1000} s`

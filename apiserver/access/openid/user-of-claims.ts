@@ -1,5 +1,5 @@
-// The user that a token of another issuer stands for. The token is believed already; what its claims lack or say wrongly is told in the
-// words of kube-apiserver, the first fault alone.
+// Maps the claims of a verified OIDC token to a user. Only the first error is reported, with
+// kube-apiserver's wording.
 import { List, type Value } from '../../cel/run/values.js';
 import { valueOf } from '../../cel/schema/json-value.js';
 import { ownValue } from '../../object/json.js';
@@ -10,7 +10,7 @@ import { authenticated } from '../implied-groups.js';
 import type { ClaimRules, Condition, Source } from './claim-rules.js';
 import { claimValue } from './claim-value.js';
 
-/** Rejects with an Error that the client reads. */
+/** @throws Error with a message that is returned to the client. */
 export async function userOfClaims(claims: JsonObject, rules: ClaimRules): Promise<UserInfo> {
   checkDistributed(claims, rules.groups);
   const token: Token = { claims, variables: { claims: claimValue(claims) } };
@@ -29,20 +29,23 @@ type Variables = Parameters<typeof resultOf>[1];
 
 interface Token {
   readonly claims: JsonObject;
-  /** What expressions see. */
+  /** The variables for CEL expressions. */
   readonly variables: Variables;
 }
 
 const refusal = (why: string, cause?: unknown): Error => new Error(`oidc: ${why}`, { cause });
 
-/** As Go names them. */
+/** Go's names for JSON types. */
 const typeNames: Readonly<Record<string, string>> = { boolean: 'bool', bigint: 'number' };
 const typeName = (value: Json): string =>
   Array.isArray(value) ? 'array' : (typeNames[typeof value] ?? typeof value);
 const misread = (value: Json, wanted: string): string =>
   `json: cannot unmarshal ${typeName(value)} into Go value of type ${wanted}`;
 
-/** Groups that the issuer keeps elsewhere (OpenID Connect Core 1.0 §5.6.2): without them the user would be somebody else. */
+/**
+ * Rejects distributed group claims (OpenID Connect Core 1.0 §5.6.2). They are not supported, and
+ * ignoring them would change the user's identity.
+ */
 function checkDistributed(claims: JsonObject, groups: Source | undefined): void {
   if (groups?.type !== 'claim' || ownValue(claims, groups.claim) !== undefined) return;
   const elsewhere = ownValue(claims, '_claim_names');
@@ -57,7 +60,7 @@ async function nameOf(token: Token, source: Source): Promise<string> {
     return name;
   }
   const { claim, prefix } = source;
-  // The claim says nothing: what there is comes from the rules.
+  // The claim is empty, so the name would consist of the configured prefix alone.
   if (name === prefix) throw refusal(`username claim ${JSON.stringify(claim)} is empty`);
   if (claim === 'email') checkVerified(ownValue(token.claims, 'email_verified'));
   return name;
@@ -71,7 +74,7 @@ function checkVerified(isVerified: Json | undefined): void {
 
 const claimWords = { username: 'username claims', uid: 'uid claim' };
 
-/** With its prefix. */
+/** Returns the user name or UID, including its prefix. */
 async function textOf(
   { claims, variables }: Token,
   source: Source,
@@ -119,7 +122,10 @@ async function groupsOf(
 
 const neitherText = 'expression must return a string or a list of strings';
 
-/** Those that say something. Undefined: it is something else than texts. */
+/**
+ * Returns the non-empty strings in a value, or undefined if it is not null, a string or a list of
+ * strings.
+ */
 function textsIn(value: Value): readonly string[] | undefined {
   const items = value instanceof List ? [...value] : value === null ? [] : [value];
   return items.every((item) => typeof item === 'string')
