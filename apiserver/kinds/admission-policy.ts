@@ -1,5 +1,5 @@
-// Admission policies and their bindings. Validating ones: constraints that match something, and something to check or
-// to do. Read next: expression-errors.ts, webhook-configuration/match-rules.ts.
+// Strategies for ValidatingAdmissionPolicy, MutatingAdmissionPolicy and their bindings. Their CEL
+// expressions are compiled in cel-validation.ts.
 import type { JsonObject } from '../object/kube-object.js';
 import { isQualifiedName } from '../object/names.js';
 import {
@@ -48,7 +48,7 @@ const matchDefaults = defaults({
 
 const namedRule = all(matchRule, { resourceNames: list(unique) });
 
-/** What a policy, or its binding, is asked about. */
+/** Validates MatchResources, which selects the requests that a policy or binding applies to. */
 const match = {
   namespaceSelector: labelSelector,
   objectSelector: labelSelector,
@@ -70,7 +70,7 @@ const validation = facts({
   reason: given(oneOf('Forbidden', 'Invalid', 'RequestEntityTooLarge')),
 });
 
-/** In the scope of the policy's name: the key in the audit log is both together. */
+/** The scope is the policy name, because the key in the audit log is `<policy name>/<key>`. */
 const auditAnnotation = facts<string>({
   key: [
     (key, at) => {
@@ -127,7 +127,7 @@ const policyFacts = (rules: 'Validations' | 'Mutations'): Kind => ({
     integerColumn(rules, 'Number of rules.', countOf(`spec.${rules.toLowerCase()}`)),
     column(
       'ParamKind',
-      'Kind of the objects that parametrise it.',
+      'Kind of the parameter objects.',
       pairOf('spec.paramKind', ['apiVersion', 'kind'], '<unset>'),
     ),
   ),
@@ -139,7 +139,7 @@ const bindingFacts: Kind = {
   allowUnconditionalUpdate: false,
   columns: withNameAndAge(
     column('PolicyName', 'Policy that is bound.', 'spec.policyName'),
-    column('ParamRef', 'Object with its parameters.', paramRefText),
+    column('ParamRef', 'Reference to the parameter objects.', paramRefText),
   ),
 };
 

@@ -1,4 +1,5 @@
-// The built-in rows: what is served (schemas/resources.json) joined with what is known of each kind (kinds.ts).
+// Builds the descriptors of built-in resources by joining schemas/resources.json with the
+// strategies in built-in-kinds.ts.
 import { readFileSync } from 'node:fs';
 import { qualifiedName } from '../object/api-error.js';
 import {
@@ -16,7 +17,7 @@ import type { Kind } from './kind.js';
 import type { Resource, SchemaName, Subresource, Verb } from './resource.js';
 import { withoutSwitchedOff } from './switched-off.js';
 
-/** One line of schemas/resources.json. */
+/** One entry of schemas/resources.json. */
 interface ServedRow {
   readonly group?: string;
   readonly version: string;
@@ -33,12 +34,12 @@ function readSchemaFile(name: string): unknown {
   return JSON.parse(readFileSync(packagePath(`schemas/${name}`), 'utf8'));
 }
 
-/** By name: `pods`, `deployments.apps`. */
+/** Keyed by qualified resource name, such as `pods` or `deployments.apps`. */
 type ServedRows = ReadonlyMap<string, readonly ServedRow[]>;
 
 function readServedRows(): ServedRows {
   const byName = new Map<string, ServedRow[]>();
-  // as: our own data file, whose shape the tests check.
+  // Safe because the file ships with the package and tests check its shape.
   for (const row of readSchemaFile('resources.json') as ServedRow[]) {
     const name = qualifiedName({ group: row.group ?? '', plural: row.plural });
     const known = byName.get(name);
@@ -48,11 +49,17 @@ function readServedRows(): ServedRows {
   return byName;
 }
 
-/** Of the first server of a process, for all: the file never changes, nor do the rows of a kind that no option has a part in. */
+/**
+ * Shared by all servers in the process. The file never changes, and neither do the descriptors of a
+ * kind that does not depend on server options.
+ */
 let served: ServedRows | undefined;
 const known = new Map<string, { readonly kind: Kind; readonly rows: readonly Resource[] }>();
 
-/** One row for each kind and version that is stable, or served all the same; in the order of `kinds`. */
+/**
+ * Returns a descriptor for each stable or explicitly enabled beta version of each kind, in the
+ * order of `kinds`.
+ */
 export const builtInResources = (kinds: Readonly<Record<string, Kind>>): Resource[] =>
   Object.entries(kinds).flatMap(([name, kind]) => {
     const last = known.get(name);
@@ -68,12 +75,15 @@ export const builtInResources = (kinds: Readonly<Record<string, Kind>>): Resourc
     return rows;
   });
 
-/** These kinds have no zero values, so their stored bytes are served without being parsed. */
+/** These kinds have no zero values to fill in, so their stored bytes are served without parsing. */
 const withoutZeros: ReadonlySet<string> = new Set(['ConfigMap', 'Secret', 'ServiceAccount']);
 
 type Conversion = NonNullable<Kind['conversion']>;
 
-/** The stored version may have zero values that the served version does not have. */
+/**
+ * Fills in zero values after conversion, because the storage version may have fields that the
+ * served version lacks.
+ */
 const withStoredZeros = ({ fromStored, toStored }: Conversion): Conversion => ({
   fromStored,
   toStored: (object) => {
@@ -111,7 +121,7 @@ function resourceOf(row: ServedRow, kind: Kind, rows: readonly ServedRow[]): Res
       kubernetesPath: kind.kubernetesPath ?? row.plural,
       apiVersion: kind.storedVersion ?? apiVersionOf(group, version),
       kind: row.kind,
-      // Most beta versions differ from the stable one only in their name.
+      // Most beta versions differ from the stable version only in their `apiVersion`.
       upgrade: kind.upgrade ?? ((object) => object),
       ...(conversion === undefined ? {} : { conversion: withStoredZeros(conversion) }),
       ...(withoutZeros.has(row.kind)
@@ -162,7 +172,7 @@ const verbNames: Readonly<Record<string, readonly Verb[]>> = {
 
 function verbsOf(actions: readonly string[]): readonly Verb[] {
   const verbs = actions.flatMap((action) => verbNames[action] ?? []);
-  // componentstatuses are made up on each request: there is nothing to watch.
+  // ComponentStatuses are computed on each request, so they cannot be watched.
   const isReadOnly = !verbs.includes('create') && !verbs.includes('update');
   return verbs.filter((verb) => verb !== 'watch' || !isReadOnly).sort();
 }
@@ -173,7 +183,10 @@ const packages: Readonly<Record<string, string>> = {
   'apiregistration.k8s.io': 'io.k8s.kube-aggregator.pkg.apis.apiregistration',
 };
 
-/** The Go package of a group names its types: `storage.k8s.io` -> `io.k8s.api.storage.v1.StorageClass`. */
+/**
+ * Derives the schema name from the group's Go package, for example
+ * `io.k8s.api.storage.v1.StorageClass` for `storage.k8s.io`.
+ */
 function builtInSchemaName({ group, version, kind }: GroupVersionKind): SchemaName {
   const name = packages[group] ?? `io.k8s.api.${group.split('.')[0] ?? ''}`;
   return `${name}.${version}.${kind}`;

@@ -1,15 +1,15 @@
-// Catalog: every served resource, found by URL or by kind in one map lookup. Rows come and go at run time
-// (CRDs); `generation` grows with each change, so documents made from the rows know when to be made anew.
+// A registry of all served resources, indexed by URL path and by kind. CRDs add and remove entries
+// at run time. Every change increments `generation`, which invalidates derived documents.
 import type { Resource } from './resource.js';
 
 export interface CatalogGroup {
-  /** '' is the core group. */
+  /** The empty string is the core group. */
   readonly name: string;
-  /** Preferred first. */
+  /** Ordered by priority, starting with the preferred version. */
   readonly versions: readonly string[];
 }
 
-/** The groups of the first rows come first, in their order; those that are put later follow by name. */
+/** Groups passed to the constructor keep their order. Groups added later follow, sorted by name. */
 export class Catalog {
   readonly #order: ReadonlyMap<string, number>;
   #rows: readonly Resource[] = [];
@@ -32,12 +32,12 @@ export class Catalog {
     return this.#byKind.get(`${group}/${version}/${kind}`);
   }
 
-  /** In group order, then versions (preferred first), then by plural. */
+  /** Returns all resources, ordered by group, version priority and plural name. */
   all(): readonly Resource[] {
     return this.#rows;
   }
 
-  /** Rows of one group version, by plural. */
+  /** Returns the resources of one group version, ordered by plural name. */
   version(group: string, version: string): readonly Resource[] {
     return this.#rows.filter((row) => row.group === group && row.version === version);
   }
@@ -50,14 +50,14 @@ export class Catalog {
     return this.#generation;
   }
 
-  /** Adds rows; one with the same group, version and plural is replaced. */
+  /** Adds resources, replacing any with the same group, version and plural name. */
   put(rows: Iterable<Resource>): void {
     const merged = new Map(this.#rows.map((row) => [keyOf(row), row]));
     for (const row of rows) merged.set(keyOf(row), row);
     this.#set([...merged.values()]);
   }
 
-  /** Removes every version of a custom resource. A built-in one may have its name. */
+  /** Removes every version of a custom resource. Keeps a built-in resource of the same name. */
   remove(group: string, plural: string): void {
     const kept = this.#rows.filter(
       (row) => row.isCustom !== true || row.group !== group || row.plural !== plural,
@@ -65,12 +65,16 @@ export class Catalog {
     if (kept.length !== this.#rows.length) this.#set(kept);
   }
 
-  /** The rows are the same, but what one of them tells of its definition is not. */
+  /**
+   * Invalidates derived documents after a CRD's state changed without a change to its descriptors.
+   */
   renew(): void {
     this.#generation += 1;
   }
 
-  /** Two definitions may say for a moment that they have the same kind: it stays whose it was. */
+  /**
+   * Two CRDs may briefly declare the same kind. The resource that already had the kind keeps it.
+   */
   #kindsOf(rows: readonly Resource[]): Map<string, Resource> {
     const byKind = new Map<string, Resource>();
     for (const row of rows) {
@@ -109,7 +113,10 @@ const keyOf = (row: Resource): string => `${row.group}/${row.version}/${row.plur
 
 const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Most wanted first, as kube-aggregator ranks: v10, v2, v1, v2beta1, v1beta2, v1alpha1, then others by name. */
+/**
+ * Orders versions by priority like kube-aggregator: v10, v2, v1, v2beta1, v1beta2, v1alpha1, then
+ * all others alphabetically.
+ */
 export function compareVersions(a: string, b: string): number {
   const left = rankVersion(a);
   const right = rankVersion(b);
@@ -124,7 +131,7 @@ export function compareVersions(a: string, b: string): number {
   return 0;
 }
 
-/** [stability, major, minor], or undefined when it is not a Kubernetes-like version. */
+/** Returns [stability, major, minor], or undefined if the version is not Kubernetes-style. */
 function rankVersion(version: string): readonly [number, number, number] | undefined {
   const match = /^v([1-9][0-9]*)(?:(alpha|beta)([1-9][0-9]*))?$/.exec(version);
   if (match === null) return undefined;

@@ -1,5 +1,6 @@
-// CertificateSigningRequest: the server says who asks; what is asked for never changes; an approval or a denial
-// comes through /approval only, the certificate through /status only, and neither is taken back.
+// Strategy for CertificateSigningRequest (CSR). The server records the requester, and the spec is
+// immutable. Approval and denial are written only through /approval, and the certificate only
+// through /status. Neither can be removed.
 import { ownValue } from '../object/json.js';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
 import { pemBlocks } from '../object/pem.js';
@@ -78,7 +79,10 @@ const decisions = ['Approved', 'Denied'] as const;
 const final = [...decisions, 'Failed'] as const;
 const isFinal = (type: string): boolean => final.some((it) => it === type);
 
-/** Times that the writer left out; a condition that says the same as before keeps its transition. */
+/**
+ * Fills in missing condition timestamps. A condition whose status has not changed keeps its
+ * `lastTransitionTime`.
+ */
 export function stampConditions(request: KubeObject, old: KubeObject, now: string): void {
   const meaningOf = (condition: JsonObject): string =>
     `${text(condition, 'type')}=${text(condition, 'status')}`;
@@ -121,10 +125,13 @@ const checkConditions: Rule<KubeObject> = (request, at) => {
       at.forbidden('status.conditions', `updates may not remove a condition of type "${type}"`);
 };
 
-/** Of a write to /approval, which changes the conditions only. */
+/** Validates an update to /approval, which changes only the conditions. */
 export const validateApproval = againstOld(checkConditions);
 
-/** Decisions are not made here: as many as before are the ones from before, more are an error. */
+/**
+ * /status cannot change Approved or Denied conditions. If their number is unchanged, the old ones
+ * are restored. Otherwise validation rejects the update.
+ */
 function prepareForStatusUpdate(
   request: KubeObject,
   old: KubeObject,
@@ -172,9 +179,9 @@ export const certificateSigningRequest: Kind = {
   columns: [
     nameColumn,
     ageColumn,
-    column('SignerName', 'Who is to sign.', textOf('spec.signerName', '<none>')),
-    column('Requestor', 'Who asks.', 'spec.username'),
-    column('RequestedDuration', 'How long the certificate should hold.', (item) =>
+    column('SignerName', 'Name of the requested signer.', textOf('spec.signerName', '<none>')),
+    column('Requestor', 'User that created the request.', 'spec.username'),
+    column('RequestedDuration', 'Requested validity period of the certificate.', (item) =>
       isSet(item, 'spec', 'expirationSeconds')
         ? humanDuration(integer(item, 'spec', 'expirationSeconds') * 1000)
         : '<none>',

@@ -1,4 +1,5 @@
-// What became of a ResourceClaim: the devices that it was given, who uses them, and what their drivers tell of them.
+// Validates the status of a ResourceClaim: its allocation, its consumers (`reservedFor`) and the
+// device status that drivers report.
 import { isJsonObject, type JsonObject, type KubeObject } from '../object/kube-object.js';
 import { bindingConditions, poolName } from './device-fact.js';
 import { nodeSelector } from './pod/node-selector.js';
@@ -28,7 +29,9 @@ import {
   oneOf,
 } from './rules/values.js';
 
-/** A request by its name, one of those of which any will do as `request/one`. */
+/**
+ * Returns the names of all requests, and of `firstAvailable` subrequests as `request/subrequest`.
+ */
 export function namesIn(devices: JsonObject | undefined): ReadonlySet<string> {
   const names = new Set<string>();
   for (const request of children(devices, 'requests')) {
@@ -49,7 +52,7 @@ export const oneOfNames =
     if (!names.has(asText(name))) at.invalid('', name, notAsked);
   };
 
-/** Some of the requests, each once. */
+/** Validates a list of unique references to requests. */
 export const someOfNames = (names: ReadonlySet<string>): Fact => {
   const known = oneOfNames(names);
   return list((name, at) => {
@@ -78,7 +81,7 @@ const shareId = given(
 );
 const names = { driver: csiDriverName, pool: poolName, device: dnsLabel, shareID: shareId };
 
-/** Only what the claim asks for is given. */
+/** Validates an allocation result, which may only refer to requests of the claim. */
 function allocationOf(asked: ReadonlySet<string>): Fact {
   const result = all({ request: oneOfNames(asked), ...names }, bindingConditions);
   const source = required(oneOf('FromClaim', 'FromClass'));
@@ -92,7 +95,7 @@ function allocationOf(asked: ReadonlySet<string>): Fact {
   });
 }
 
-/** Devices are given once, and taken back when nobody uses them any more. */
+/** An allocation is immutable, and can be removed only when the claim has no consumers. */
 const checkAllocation: Rule<KubeObject> = (claim, at) => {
   const [next, before] = [claim, at.scope].map((each) => child(each, 'status', 'allocation'));
   const known = new Set(
@@ -119,7 +122,10 @@ const idOf = (device: JsonObject): string =>
 const givenIn = (claim: JsonObject): ReadonlySet<string> =>
   new Set(children(claim, 'status', 'allocation', 'devices', 'results').map(idOf));
 
-/** What drivers have said of a device is forgotten when it is taken back: whoever does that need not know of it. */
+/**
+ * Drops the status of deallocated devices, so that the client that deallocates them does not need
+ * to know about `status.devices`.
+ */
 export function forgetTaken(claim: KubeObject, old: KubeObject): void {
   const status = child(claim, 'status');
   if (status === undefined || !isSet(status, 'devices')) return;
@@ -149,7 +155,7 @@ const deviceStatus = facts({
 
 const notGiven = 'must be an allocated device in the claim';
 
-/** Drivers speak of what is given, and once of each. */
+/** Each entry of `status.devices` must be unique and refer to an allocated device. */
 const checkDevices: Rule<KubeObject> = (claim, at) => {
   const left = givenIn(claim);
   at.each('status.devices', children(claim, 'status', 'devices'), (device, at) => {

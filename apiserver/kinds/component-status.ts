@@ -1,4 +1,4 @@
-// ComponentStatus: made up on each request, so there is nothing to write or watch.
+// Strategy for ComponentStatus, which is computed on each request and cannot be written or watched.
 import type { JsonObject } from '../object/kube-object.js';
 import { column, nameColumn, textAt } from './columns/cells.js';
 import type { Kind } from './kind.js';
@@ -20,7 +20,7 @@ export const componentStatus: Kind = {
   columns: [
     nameColumn,
     column('Status', 'Whether the component is healthy.', health),
-    column('Message', 'What the component says.', (item) => textAt(healthy(item), 'message')),
-    column('Error', 'What is wrong with it.', (item) => textAt(healthy(item), 'error')),
+    column('Message', 'Message from the health check.', (item) => textAt(healthy(item), 'message')),
+    column('Error', 'Error from the health check.', (item) => textAt(healthy(item), 'error')),
   ],
 };

@@ -1,4 +1,4 @@
-// ConfigMap: keys, the 1 MiB limit, immutability.
+// Strategy for ConfigMap. Validates keys, the 1 MiB size limit and the `immutable` field.
 import type { KubeObject } from '../object/kube-object.js';
 import { column, countOf, withNameAndAge } from './columns/cells.js';
 import type { Kind } from './kind.js';
@@ -8,7 +8,7 @@ import { configMapKey } from './rules/values.js';
 
 export const dataBytesMax = 1024 * 1024;
 
-/** Decoded length of valid base64, without decoding it. */
+/** Returns the decoded length of valid base64 without decoding it. */
 export function decodedBytes(value: string): number {
   const padding = value.endsWith('==') ? 2 : value.endsWith('=') ? 1 : 0;
   return Math.floor((value.length * 3) / 4) - padding;
@@ -31,7 +31,7 @@ const checkData: Rule = (object, at) => {
   if (bytes > dataBytesMax) at.tooLong('', dataBytesMax);
 };
 
-/** Once `immutable` is set, it and these fields stay. */
+/** Forbids changes to these fields, and to `immutable` itself, once `immutable` is true. */
 export const keptWhenImmutable =
   (...fields: readonly string[]): Rule<KubeObject> =>
   (object, at) => {

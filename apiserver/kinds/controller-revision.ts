@@ -1,4 +1,4 @@
-// ControllerRevision: what a workload was like before; it never changes.
+// Strategy for ControllerRevision, a snapshot of a workload's state whose `data` is immutable.
 import { isJsonObject, type JsonObject } from '../object/kube-object.js';
 import { column, numberOf, textAt, withNameAndAge } from './columns/cells.js';
 import type { Kind } from './kind.js';
@@ -18,7 +18,7 @@ function ownerText(revision: JsonObject): string {
 
 export const controllerRevision: Kind = {
   columns: withNameAndAge(
-    column('Controller', 'What the revision belongs to.', ownerText),
+    column('Controller', 'Controller that owns the revision.', ownerText),
     column('Revision', 'Number of the revision.', numberOf('revision')),
   ),
 

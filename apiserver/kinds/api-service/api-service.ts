@@ -1,5 +1,5 @@
-// APIService: named after its version and group, with priorities in range. A local one has no service; a remote one
-// says where it is.
+// Strategy for APIService. A local APIService has no `spec.service`; an aggregated one names the
+// Service that backs it.
 import type { JsonObject } from '../../object/kube-object.js';
 import { column, conditionOf, pairOf, textAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -54,10 +54,10 @@ export const apiService: Kind = {
   columns: withNameAndAge(
     column(
       'Service',
-      'Service behind it; Local is this server.',
+      'Service that backs the API, or Local if this server serves it.',
       pairOf('spec.service', ['namespace', 'name'], 'Local'),
     ),
-    column('Available', 'Whether it can be used.', availability),
+    column('Available', 'Whether the API is available.', availability),
   ),
 
   name: 'path-segment',

@@ -1,5 +1,5 @@
-// The APIService objects of the groups this server serves itself: what `kubectl get apiservices` shows as
-// Local. Pure: whoever writes them to the store does that (source of the priorities: kube-apiserver's aggregator).
+// Builds the APIService objects for locally served groups, which `kubectl get apiservices` shows as
+// Local. The caller persists them. Priorities are modeled on kube-apiserver's aggregator.
 import type { KubeObject } from '../../object/kube-object.js';
 import type { Catalog } from '../catalog.js';
 
@@ -7,7 +7,10 @@ const corePriority = 18000;
 const customPriority = 1000;
 const customVersionPriority = 100;
 
-/** Who keeps an APIService: 'onstart', it is made when a server starts; 'true', it comes and goes with its group. */
+/**
+ * Marks automatically managed APIServices. With 'onstart', the object is created at server startup.
+ * With 'true', it is created and deleted along with its group version.
+ */
 export const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 
 export interface GroupVersion {
@@ -15,7 +18,10 @@ export interface GroupVersion {
   readonly version: string;
 }
 
-/** One APIService per group version but apiregistration's own; `now` (RFC 3339) dates the Available condition. */
+/**
+ * Returns an APIService for each group version outside apiregistration.k8s.io. `now` (RFC 3339) is
+ * the transition time of the Available condition.
+ */
 export function localApiServices(catalog: Catalog, now: string): KubeObject[] {
   return catalog
     .groups()
@@ -31,7 +37,7 @@ export function localApiServices(catalog: Catalog, now: string): KubeObject[] {
     );
 }
 
-/** Of a group version that definitions serve. */
+/** Returns the APIService for a group version that is served by CRDs. */
 export const customApiService = (served: GroupVersion, now: string): KubeObject =>
   apiService(served, now, {
     managed: 'true',

@@ -1,11 +1,11 @@
-// What cells are made of: reading a path out of an object that was stored valid but may lack any field,
-// and the small texts many kinds share (ages, selectors, containers). Sources of the wording: kube-apiserver's printers.
+// Helpers for Table output (`kubectl get`): column constructors, field readers that tolerate unset
+// fields, and formatters shared by many kinds. Cell formats follow kube-apiserver's printers.
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import type { Column } from '../resource.js';
 import { children, integer, texts, valueAt } from '../rules/fields.js';
 import { since } from './duration.js';
 
-/** '' when absent; numbers and booleans as text. */
+/** Formats the string, number or boolean at the path. Returns '' for anything else. */
 export function textAt(object: JsonObject | undefined, ...path: readonly string[]): string {
   const value = valueAt(object, path);
   if (typeof value === 'string') return value;
@@ -22,7 +22,7 @@ export function objectAt(object: JsonObject | undefined, ...path: readonly strin
   return isJsonObject(value) ? value : {};
 }
 
-/** The condition of that type in status.conditions. */
+/** Finds the condition of this type in `status.conditions`. */
 export function conditionOf(object: JsonObject, type: string): JsonObject | undefined {
   return children(object, 'status', 'conditions').find((item) => textAt(item, 'type') === type);
 }
@@ -30,7 +30,7 @@ export function conditionOf(object: JsonObject, type: string): JsonObject | unde
 const ageOf = (object: JsonObject, nowMs: number): string =>
   since(textAt(object, 'metadata', 'creationTimestamp'), nowMs);
 
-/** A LabelSelector as text, requirements by key: `app=web,!old,tier in (a,b)`. */
+/** Formats a LabelSelector with its requirements sorted by key: `app=web,!old,tier in (a,b)`. */
 export function selectorText(selector: JsonObject): string {
   const parts: [key: string, text: string][] = [];
   const labels = objectAt(selector, 'matchLabels');
@@ -48,7 +48,10 @@ export function selectorText(selector: JsonObject): string {
   return parts.map(([, text]) => text).join(',');
 }
 
-/** At most `max` items, then ` + N more...`. `count`: of all, where `items` are only the first. */
+/**
+ * Joins at most `max` items and appends ` + N more...`. Pass the total as `count` if `items` is
+ * already truncated.
+ */
 export function someOf(
   items: readonly string[],
   max: number,
@@ -60,19 +63,19 @@ export function someOf(
   return count > max ? `${shown} + ${count - max} more...` : shown;
 }
 
-/** The text at a path such as `status.phase`; as `textAt` reads it. */
+/** Returns a cell that shows the scalar at a path such as `status.phase`. */
 export function textOf(path: string, whenEmpty = ''): (object: JsonObject) => string {
   const names = path.split('.');
   return (object) => textOr(whenEmpty, object, ...names);
 }
 
-/** The number at a path, 0 when there is none. */
+/** Returns a cell that shows the number at a path, or 0 if it is unset. */
 export function numberOf(path: string): (object: JsonObject) => number {
   const names = path.split('.');
   return (object) => Number(valueAt(object, names) ?? 0);
 }
 
-/** How many items a list has, or members a map. */
+/** Returns a cell that shows the size of the list or map at a path. */
 export function countOf(path: string): (object: JsonObject) => number {
   const names = path.split('.');
   return (object) => {
@@ -81,7 +84,7 @@ export function countOf(path: string): (object: JsonObject) => number {
   };
 }
 
-/** The labels at a path, as `a=1,b=2` by key. */
+/** Returns a cell that shows the labels at a path as `a=1,b=2`, sorted by key. */
 export function labelsOf(path: string): (object: JsonObject) => string {
   const names = path.split('.');
   return (object) => {
@@ -91,13 +94,13 @@ export function labelsOf(path: string): (object: JsonObject) => string {
   };
 }
 
-/** The LabelSelector at a path. */
+/** Returns a cell that shows the LabelSelector at a path. */
 export function selectorOf(path: string, whenEmpty = '<none>'): (object: JsonObject) => string {
   const names = path.split('.');
   return (object) => selectorText(objectAt(object, ...names)) || whenEmpty;
 }
 
-/** Two texts of the object at a path, as `namespace/name`. */
+/** Returns a cell that joins two fields of the object at a path, such as `namespace/name`. */
 export function pairOf(
   path: string,
   [first, second]: readonly [string, string],
@@ -121,7 +124,7 @@ interface ColumnOptions {
   readonly wide?: boolean;
 }
 
-/** `cell` is a function, or the path of a text. */
+/** `cell` is a function or the path of a string field. */
 export function column(
   name: string,
   description: string,
@@ -133,11 +136,11 @@ export function column(
   return { name, type, format, description, priority: wide ? 1 : 0, cell: read };
 }
 
-/** `cell` is a function, or the path of a number. */
+/** `cell` is a function or the path of a numeric field. */
 export const integerColumn = (name: string, description: string, cell: Cell | string): Column =>
   column(name, description, typeof cell === 'string' ? numberOf(cell) : cell, { type: 'integer' });
 
-/** Shown by `-o wide` only. */
+/** Creates a column that is shown only with `-o wide`. */
 export const wide = (name: string, description: string, cell: Cell | string): Column =>
   column(name, description, cell, { wide: true });
 
@@ -150,7 +153,7 @@ export const nameColumn: Column = column(
 
 export const ageColumn: Column = column('Age', 'Time since the object was created.', ageOf);
 
-/** A kind's own columns between the two that most have: the age comes after all that is shown without `-o wide`. */
+/** Adds the Name and Age columns. Age follows the default columns and precedes the wide ones. */
 export const withNameAndAge = (...own: readonly Column[]): readonly Column[] => [
   nameColumn,
   ...own.filter(({ priority }) => priority === 0),
@@ -158,7 +161,7 @@ export const withNameAndAge = (...own: readonly Column[]): readonly Column[] => 
   ...own.filter(({ priority }) => priority > 0),
 ];
 
-/** For kinds without columns of their own (Role, LimitRange, ...). */
+/** Columns for kinds that define none, such as Role and LimitRange. */
 export const plainColumns: readonly Column[] = [
   nameColumn,
   column('Created At', 'When the object was created.', 'metadata.creationTimestamp', {
@@ -166,7 +169,7 @@ export const plainColumns: readonly Column[] = [
   }),
 ];
 
-/** Containers, images and (unless absent) selector of a workload; shown by `-o wide`. */
+/** Returns a workload's `-o wide` columns: Containers, Images and, if provided, Selector. */
 export function podTemplateColumns(
   path: readonly [string, ...string[]],
   selector?: (object: JsonObject) => string,
@@ -182,30 +185,30 @@ export function podTemplateColumns(
     wide('Images', 'Images of the containers in the pod template.', each('image')),
   ];
   if (selector !== undefined)
-    columns.push(wide('Selector', 'Which pods belong to the object.', selector));
+    columns.push(wide('Selector', 'Label selector for the pods.', selector));
   return columns;
 }
 
 export const readyOfWanted = (item: JsonObject): string =>
   `${integer(item, 'status', 'readyReplicas')}/${integer(item, 'spec', 'replicas')}`;
 
-/** Of what keeps a number of pods. */
+/** Columns for kinds that maintain a number of Pod replicas. */
 export const replicaColumns: readonly Column[] = withNameAndAge(
-  integerColumn('Desired', 'Replicas wanted.', 'spec.replicas'),
-  integerColumn('Current', 'Replicas that exist.', 'status.replicas'),
+  integerColumn('Desired', 'Desired number of replicas.', 'spec.replicas'),
+  integerColumn('Current', 'Current number of replicas.', 'status.replicas'),
   integerColumn('Ready', 'Replicas that are ready.', 'status.readyReplicas'),
 );
 
-/** With the selector as it stands in spec. */
+/** Wide columns for workloads that have `spec.template` and a LabelSelector in `spec.selector`. */
 export const selectingTemplateColumns = podTemplateColumns(
   ['spec', 'template'],
   selectorOf('spec.selector'),
 );
 
-/** Of the Scale subresource. */
+/** Columns for the Scale subresource. */
 export const scaleColumns: readonly Column[] = [
   { ...nameColumn, format: '' },
-  integerColumn('Desired', 'Replicas wanted.', 'spec.replicas'),
-  integerColumn('Available', 'Replicas that exist.', 'status.replicas'),
+  integerColumn('Desired', 'Desired number of replicas.', 'spec.replicas'),
+  integerColumn('Available', 'Current number of replicas.', 'status.replicas'),
   ageColumn,
 ];

@@ -1,9 +1,10 @@
-// How long something took or has been there, in few characters: `47h`, `2d3h`. Always cut off, never rounded.
+// Formats durations as `kubectl get` shows them, such as `47h` or `2d3h`. Values are truncated,
+// never rounded.
 
 const sizes = { s: 1, m: 60, h: 3_600, d: 86_400, y: 365 * 86_400 };
 type Unit = keyof typeof sizes;
 
-/** In which units a duration is told that is shorter than so many seconds. */
+/** Each entry gives the units for durations shorter than `below` seconds. */
 const spans: readonly (readonly [below: number, unit: Unit, rest?: Unit])[] = [
   [2 * sizes.m, 's'],
   [10 * sizes.m, 'm', 's'],
@@ -25,12 +26,12 @@ const shortSpans: typeof spans = [
 
 export const humanDuration = (ms: number): string => told(ms, spans);
 
-/** In one unit. */
+/** Formats a duration in a single unit. */
 export const shortHumanDuration = (ms: number): string => told(ms, shortSpans);
 
 function told(ms: number, by: typeof spans): string {
   const seconds = Math.trunc(ms / 1_000);
-  // Clocks of two machines may differ by a second.
+  // Tolerates one second of clock skew between machines.
   if (seconds < -1) return '<invalid>';
   if (seconds <= 0) return '0s';
   const [, unit, rest] = by.find(([below]) => seconds < below) ?? [0, 'y'];
@@ -38,7 +39,7 @@ function told(ms: number, by: typeof spans): string {
   return `${Math.floor(seconds / sizes[unit])}${unit}${left === 0 ? '' : `${left}${rest}`}`;
 }
 
-/** Since a time such as `2026-01-01T00:00:00Z`. */
+/** Formats the time elapsed since a timestamp such as `2026-01-01T00:00:00Z`. */
 export function since(timestamp: string, nowMs: number): string {
   const thenMs = Date.parse(timestamp);
   return Number.isNaN(thenMs) ? '<unknown>' : humanDuration(nowMs - thenMs);

@@ -1,4 +1,4 @@
-// CronJob: a schedule, a time zone, and a Job template whose selector will be generated.
+// Strategy for CronJob. Validates the schedule, the time zone and the Job template.
 import type { JsonObject } from '../../object/kube-object.js';
 import {
   boolText,
@@ -23,7 +23,7 @@ import { withStatus } from '../rules/status.js';
 import { format, notNegative, refused, textThat } from '../rules/values.js';
 import { isTimeZone, scheduleProblem } from './schedule.js';
 
-/** The controller appends `-` and ten digits to make a Job's name. */
+/** The controller appends `-` and ten digits to form the name of each Job. */
 const nameMax = 52;
 
 const schedule = format((text) => {
@@ -85,15 +85,15 @@ export const cronJob: Kind = {
   categories: ['all'],
   hasGeneration: true,
   columns: withNameAndAge(
-    column('Schedule', 'When jobs start, as a cron line.', 'spec.schedule'),
+    column('Schedule', 'Schedule in cron format.', 'spec.schedule'),
     column('Timezone', 'Time zone of the schedule.', textOf('spec.timeZone', '<none>')),
     column(
       'Suspend',
-      'Whether new jobs are held back.',
+      'Whether new jobs are suspended.',
       (item) => boolText(optionalFlag(item, 'spec', 'suspend')),
       { type: 'boolean' },
     ),
-    integerColumn('Active', 'Jobs that run now.', countOf('status.active')),
+    integerColumn('Active', 'Number of running jobs.', countOf('status.active')),
     column('Last Schedule', 'Time since a job was last started.', lastSchedule),
     ...podTemplateColumns(
       ['spec', 'jobTemplate', 'spec', 'template'],

@@ -1,12 +1,12 @@
-// What is wrong with a cron schedule, such as `*/15 8-18 * * mon-fri`; the words are those of the library that Kubernetes' controller
-// reads it with. Each field is a list of items; an item is `first-last/step`, of which most parts may be missing.
+// Validates cron schedules such as `*/15 8-18 * * mon-fri`. Error messages match robfig/cron, which
+// Kubernetes uses. Each field is a comma-separated list of items of the form `first[-last][/step]`.
 import { quote } from '../../object/api-error.js';
 import { goDuration } from '../../object/duration.js';
 
 interface Field {
   readonly min: number;
   readonly max: number;
-  /** Of its numbers, from the smallest on. */
+  /** Names for the field's values, starting at `min`. */
   readonly names: readonly string[];
 }
 
@@ -24,7 +24,7 @@ const fields: readonly Field[] = [
 const shortcuts = ['yearly', 'annually', 'monthly', 'weekly', 'daily', 'midnight', 'hourly'];
 const every = '@every ';
 
-/** Undefined: it is a schedule. */
+/** Returns an error message, or undefined if the schedule is valid. */
 export function scheduleProblem(schedule: string): string | undefined {
   if (schedule === '') return 'empty spec string';
   const [, zone = '', rest = schedule] = /^(?:CRON_)?TZ=([^ ]*) +(.*)$/s.exec(schedule) ?? [];
@@ -48,7 +48,10 @@ function shortcutProblem(text: string): string | undefined {
   return problem && `failed to parse duration ${text}: time: ${problem}`;
 }
 
-/** The numbers with units that a duration begins with, then a number, and what should be its unit. */
+/**
+ * Matches the valid prefix of a duration and one more number, and captures the invalid unit after
+ * it.
+ */
 const unfinished =
   /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|ms|s|m|h))*(?:\d+(?:\.\d*)?|\.\d+)([^\d.]*)/;
 
@@ -60,7 +63,7 @@ function durationProblem(text: string): string | undefined {
 }
 
 function fieldProblem(text: string, field: Field): string | undefined {
-  // Half a million times the same is looked at once.
+  // A field can repeat an item half a million times, so check each distinct item once.
   for (const item of new Set(text.split(','))) {
     const problem = item === '' ? undefined : itemProblem(item, field);
     if (problem !== undefined) return problem;
@@ -68,7 +71,7 @@ function fieldProblem(text: string, field: Field): string | undefined {
   return undefined;
 }
 
-/** The last of each sort catches what is one too many. */
+/** The third and fifth groups capture surplus hyphens and slashes. */
 const itemForm = /^([^-/]*)(?:-([^-/]*))?(-[^/]*)?(?:\/([^/]*))?(\/.*)?$/s;
 
 function itemProblem(item: string, field: Field): string | undefined {
@@ -77,7 +80,7 @@ function itemProblem(item: string, field: Field): string | undefined {
   const from = isAll ? field.min : numberOf(first, field);
   if (typeof from === 'string') return from;
   if (!isAll && moreHyphens !== undefined) return `too many hyphens: ${item}`;
-  // `5` is one number, `5/15` begins a series.
+  // `5` is a single value, but `5/15` runs from 5 to the field's maximum.
   const ending = step === undefined ? from : field.max;
   const to = isAll ? field.max : last === undefined ? ending : numberOf(last, field);
   if (typeof to === 'string') return to;
@@ -99,7 +102,10 @@ function rangeProblem(
   return by === 0 ? `step of range should be a positive number: ${item}` : undefined;
 }
 
-/** Or what is wrong with it. */
+/**
+ * Parses a number or a month or weekday name in a cron field.
+ * @returns the number, or an error message if the input is invalid.
+ */
 function numberOf(text: string, field?: Field): number | string {
   const unread = (why: string): string =>
     `failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: ${why}`;
@@ -112,7 +118,10 @@ function numberOf(text: string, field?: Field): number | string {
   return number < 0 ? `negative number (${number}) not allowed: ${text}` : number;
 }
 
-/** By this machine's own list, which takes any letters; the server's has files, which begin with capitals. */
+/**
+ * Looks up a time zone with Intl, which ignores case. kube-apiserver looks up tzdata files, so each
+ * path segment must also start with a capital letter.
+ */
 export function isTimeZone(name: string): boolean {
   if (!/^[A-Z][^/]*(?:\/[A-Z][^/]*)*$/.test(name)) return false;
   try {

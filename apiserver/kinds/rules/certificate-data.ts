@@ -1,9 +1,10 @@
-// Certificates as fields of objects. What an issued certificate (status.certificate of a CertificateSigningRequest) must look like: base64 of PEM text
-// whose blocks are all CERTIFICATE, without headers, each an X.509 certificate. Text between blocks is free (RFC 7468 §5.2).
+// Validates certificate fields: CA bundles and the `status.certificate` of a
+// CertificateSigningRequest. An issued certificate must be base64-encoded PEM in which every block
+// is an X.509 CERTIFICATE without headers. Text between blocks is ignored (RFC 7468 §5.2).
 import { X509Certificate } from 'node:crypto';
 import { pemBlocks } from '../../object/pem.js';
 
-/** Why the data is refused; undefined: it is fine, or there is none. */
+/** Returns an error message if the issued certificate is invalid. Empty input is valid. */
 export function certificateProblem(encoded: string): string | undefined {
   if (encoded === '') return undefined;
   const pem = Buffer.from(encoded, 'base64').toString('latin1');
@@ -18,7 +19,10 @@ export function certificateProblem(encoded: string): string | undefined {
   return blocks === 0 ? 'must contain at least one CERTIFICATE PEM block' : undefined;
 }
 
-/** Why a CA bundle (base64 of PEM) is no use to a client; undefined: it holds a certificate, or there is none. */
+/**
+ * Returns an error message if a CA bundle (base64-encoded PEM) contains no usable certificate.
+ * Empty input is valid.
+ */
 export function bundleProblem(encoded: string): string | undefined {
   if (encoded === '') return undefined;
   const blocks = [...pemBlocks(Buffer.from(encoded, 'base64').toString('latin1'))];

@@ -1,5 +1,4 @@
-// Rules about which fields of an object are there together, and what depends on one of them: words for the tables of
-// facts.ts.
+// Validators for unions and for fields that require or exclude each other.
 import { isJsonObject, type JsonObject } from '../../object/kube-object.js';
 import { factOf, facts, type Fields, type Rule } from './facts.js';
 import { asText } from './fields.js';
@@ -7,21 +6,21 @@ import { asText } from './fields.js';
 const isThere = (object: JsonObject, field: string): boolean =>
   object[field] !== undefined && object[field] !== null;
 
-/** One of these fields is there; if not, the first is required. */
+/** Requires at least one of the fields. The error is reported on the first one. */
 export const anyField =
   (fields: readonly [string, ...string[]], why: string): Rule =>
   (object, at) => {
     if (!fields.some((field) => isThere(object, field))) at.required(fields[0], why);
   };
 
-/** Not all of these fields are there; if they are, the first is refused. */
+/** Forbids setting both fields. The error is reported on the first one. */
 export const notBoth =
   (fields: readonly [string, string], why: string): Rule =>
   (object, at) => {
     if (fields.every((field) => isThere(object, field))) at.forbidden(fields[0], why);
   };
 
-/** None of these fields may be there. */
+/** Forbids each of the fields. */
 export const noneOf =
   (fields: readonly string[], why: string): Rule =>
   (object, at) => {
@@ -29,8 +28,9 @@ export const noneOf =
   };
 
 /**
- * What must hold depends on the text of a field: `{ Recreate: noneOf(…), otherwise: { rollingUpdate } }`. A text without
- * a row is free, unless there is `otherwise`.
+ * Selects a validator by the value of a discriminator field, for example `{ Recreate: noneOf(…),
+ * otherwise: { rollingUpdate } }`. A value without a case is checked by `otherwise`, if that is
+ * provided.
  */
 export function dependingOn<Scope>(
   field: string,
@@ -42,14 +42,17 @@ export function dependingOn<Scope>(
   };
 }
 
+/** Error messages for a union with no member set (`none`) or more than one (`more`). */
 export interface Choice {
   readonly none: string;
   readonly more: string;
-  /** How upstream spells a field that is one too many, where it does so otherwise. */
+  /**
+   * Field names to use in the error for an extra member, where kube-apiserver's spelling differs.
+   */
   readonly refusedAs?: Readonly<Record<string, string>>;
 }
 
-/** One of these fields is there, and only one: the first is checked, the others are refused. */
+/** Requires exactly one of the fields. Validates the first that is set and forbids the rest. */
 export function oneField<Scope>(
   fields: Fields<Scope>,
   { none, more, refusedAs = {} }: Choice,

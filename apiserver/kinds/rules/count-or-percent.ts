@@ -1,4 +1,5 @@
-// maxUnavailable, maxSurge and their like: a count, or a percentage of the replicas.
+// Validators for IntOrString fields that hold a count or a percentage of the replicas, such as
+// maxUnavailable and maxSurge.
 import type { Json } from '../../object/kube-object.js';
 import { isPercent } from '../../object/names.js';
 import { skipsAbsent } from './facts.js';
@@ -10,7 +11,7 @@ export const countOrPercent = skipsAbsent((value, at) => {
   (typeof value === 'string' ? percent : notNegative)(value, at);
 });
 
-/** Undefined: no percentage. */
+/** Returns undefined if the value is not a percentage. */
 const percentOf = (value: Json | undefined): number | undefined =>
   typeof value === 'string' && isPercent(value).length === 0
     ? Number.parseInt(value, 10)

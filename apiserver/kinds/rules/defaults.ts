@@ -1,49 +1,54 @@
-// The language in which kinds say what a field is when nobody said it, and the one walk that fills it in. Beside
-// facts.ts, and read the same way:
+// A DSL for API defaulting. Each type is a table that maps field names to their defaults:
 //
 //   const probe = defaults({
-//     periodSeconds: whenEmpty(10),         // when it is absent or 0, as Go cannot tell them apart
-//     terminationGracePeriodSeconds: 30,    // when it is absent: a pointer in Go
-//     grpc: defaults({ service: '' }),      // a type: of an object that is there
+//     periodSeconds: whenEmpty(10),      // Applies if unset or 0: a non-pointer field in Go.
+//     terminationGracePeriodSeconds: 30, // Applies only if unset: a pointer in Go.
+//     grpc: defaults({ service: '' }),   // Applies only if the nested object is set.
 //   });
 //   const container = defaults({
-//     resources: always({ limits }),        // a struct in Go: it is made when it is absent
-//     env: each(variable),                  // of every item of a list
+//     resources: defaultObject({ limits }), // A struct in Go, created if unset.
+//     env: each(variable),                  // Applies to every list item.
 //     livenessProbe: probe,
-//     imagePullPolicy: whenEmpty(({ image }) => policyOf(image)), // from the fields beside it
+//     imagePullPolicy: whenEmpty(({ image }) => policyOf(image)), // Reads sibling fields.
 //   });
 //
-// To add a default, add its row. One that reads the fields beside it finds the defaults of the rows before it. All that
-// is made here must stay as it is when it is filled again: every update runs through it.
+// A default that reads sibling fields sees the defaults of earlier entries. Defaulting must be
+// idempotent, because it runs again on every update.
 import assert from 'node:assert/strict';
 import { entityTooLarge } from '../../object/api-error.js';
 import { cloneJson } from '../../object/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import { isZero } from './fields.js';
 
-/** What a field becomes; undefined: it goes. Objects and lists may be changed in place. */
+/**
+ * Returns the defaulted value of a field, or undefined to delete the field. May mutate objects and
+ * lists in place.
+ */
 export interface Fill {
   (value: Json | undefined, beside: JsonObject): Json | undefined;
-  /** It makes nothing of what is absent, and is not asked then: most fields are. */
+  /** If true, the defaulter is not called for unset fields. Most fields are unset. */
   readonly skipsAbsent?: boolean;
 }
-/** Fills in what is in a value itself. */
+/** A defaulter that does not read sibling fields, so it can be applied to a value on its own. */
 export interface Defaults extends Fill {
   (value: Json | undefined): Json | undefined;
 }
 type Fields = Readonly<Record<string, Json | Fill>>;
 type Part = Fields | ((object: JsonObject) => unknown);
 
-/** A type: rows of fields, and functions for what rows cannot say. Nothing is made of an absent object. */
+/**
+ * Builds the defaulter of a type from field tables and custom functions. An unset object stays
+ * unset.
+ */
 export const defaults = (...parts: readonly Part[]): Defaults => skipsAbsent(fillerOf(parts));
 
-/** A type whose object is made when it is absent. */
+/** Like `defaults`, but creates the object if it is unset. */
 export function always(...parts: readonly Part[]): Defaults {
   const fill = fillerOf(parts);
   return (value) => fill(isJsonObject(value) ? value : {});
 }
 
-/** A type that every item of a list has. */
+/** Applies the defaults to every item of a list. */
 export function each(...parts: readonly Part[]): Defaults {
   const fill = fillerOf(parts);
   return skipsAbsent((value) => {
@@ -52,10 +57,13 @@ export function each(...parts: readonly Part[]): Defaults {
   });
 }
 
-/** So many, with 150 characters each once their defaults are there, are more than the store takes. */
+/** At about 150 bytes per defaulted item, a longer list exceeds the store's size limit. */
 const longItemsMax = 10_000;
 
-/** As each(), of a type with long defaults. A body has room for half a million `{}`, and each look at them takes long. */
+/**
+ * Like `each`, for items that grow a lot when defaulted. Limits the list length first, because a
+ * request body can hold half a million `{}` items and every pass over them is expensive.
+ */
 export function eachLong(...parts: readonly Part[]): Defaults {
   const fill = each(...parts);
   return skipsAbsent((value) => {
@@ -64,7 +72,7 @@ export function eachLong(...parts: readonly Part[]): Defaults {
   });
 }
 
-/** Throws ApiError (413). */
+/** @throws ApiError (413) if `count` exceeds `max`. */
 export function refuseMany(count: number, max: number): void {
   if (count > max)
     throw entityTooLarge(`Request entity too large: a list of ${count} items, limit is ${max}`);
@@ -81,13 +89,14 @@ function fillerOf(parts: readonly Part[]): Defaults {
 interface Row {
   readonly field: string;
   readonly fill: Fill;
-  /** Of its own in its part, to note which fields an object has. */
+  /** The field's bit in the mask that records which fields an object has. Unique per table. */
   readonly bit: number;
 }
 
 /**
- * An object lacks most fields of its type, and to be asked for one costs it more than to say what it has: so those it
- * has come first, and rows that make nothing of absent fields are met nowhere else.
+ * Compiles one field table. An object omits most fields of its type, and looking up a missing
+ * property is slower than listing the existing ones. So `skipsAbsent` defaulters are found through
+ * the object's keys and run first. The others then run in table order.
  */
 function stepOf(part: Part): (object: JsonObject) => unknown {
   if (typeof part === 'function') return part;
@@ -96,7 +105,7 @@ function stepOf(part: Part): (object: JsonObject) => unknown {
     fill: fillOf(row),
     bit: 1 << index,
   }));
-  assert(rows.length <= 32, 'a part has a bit for each row');
+  assert(rows.length <= 32, 'a defaults table has at most 32 fields');
   const byField = new Map(rows.map((row) => [row.field, row]));
   const alwaysAsked = rows.filter(({ fill }) => fill.skipsAbsent !== true);
   return (object) => {
@@ -132,20 +141,23 @@ function fillOf(row: Json | Fill): Fill {
   return typeof row === 'object' ? (value) => value ?? cloneJson(row) : (value) => value ?? row;
 }
 
-/** Also instead of '', 0 or an empty list; a function reads it from the fields beside. */
+/**
+ * Sets the default if the field is unset, '', 0 or an empty list. A function computes the default
+ * from sibling fields.
+ */
 export function whenEmpty(row: Json | ((beside: JsonObject) => Json | undefined)): Fill {
   if (typeof row === 'function')
     return (value, beside) => (isZero(value) ? (row(beside) ?? value) : value);
   return (value) => (isZero(value) ? cloneJson(row) : value);
 }
 
-/** Only where this holds of the fields beside. */
+/** Applies the default only if the predicate is true for the parent object. */
 export function when(holds: (beside: JsonObject) => boolean, row: Json | Fill): Fill {
   const fill = fillOf(row);
   return (value, beside) => (holds(beside) ? fill(value, beside) : value);
 }
 
-/** As Go writes it: false, '' and 0 are left out. */
+/** Deletes the field if it is false, '' or 0, like Go's `omitempty`. */
 export const omitEmpty: Fill = skipsAbsent((value) =>
   value === false || value === '' || value === 0 ? undefined : value,
 );

@@ -1,10 +1,13 @@
-// What differs between two values, in lines for a person: `- path: old`, `+ path: new`.
+// Formats a human-readable diff of two JSON values as `- path: old` and `+ path: new` lines.
 import { ownValue } from '../../object/json.js';
 import type { Json } from '../../object/kube-object.js';
 import { isJsonObject } from '../../object/kube-object.js';
 import { samenessIn, sameMeaning } from './fields.js';
 
-/** Where a difference does not count: in these fields, or where a function of both values says so. A list's items are meant one by one. */
+/**
+ * Describes differences to ignore, as a predicate on both values or as a tree of field names. For a
+ * list, it applies to each item.
+ */
 export type Free = FreeValue | { readonly [field: string]: Free };
 type FreeValue = (before: Json | undefined, after: Json | undefined) => boolean;
 
@@ -37,7 +40,7 @@ function compare(
     });
     return;
   }
-  // What is new or gone may still be free in parts.
+  // An added or removed object may contain ignored fields, so compare it with an empty object.
   const isPartlyFree = Object.keys(fields).length > 0;
   const old = before ?? (isPartlyFree ? {} : undefined);
   const next = after ?? (isPartlyFree ? {} : undefined);

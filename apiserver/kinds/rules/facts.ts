@@ -1,21 +1,24 @@
-// The language in which kinds say what must hold of a field, and the one walk that checks it. A type is a table that
-// reads like its page in the API reference:
+// A DSL for API validation. Each type is a table that maps field names to their validators:
 //
-//   const containerPort = facts({
-//     name: optional(portName),            // when it is not empty, it is a port's name
-//     containerPort: required(portNumber), // it is there, and a port's number
+//   const containerPort = objectValidator({
+//     name: ifNonEmpty(portName),
+//     containerPort: mustBeNonEmpty(portNumber),
 //   });
-//   const container = facts({
-//     name: required(dnsLabel),
-//     ports: list(containerPort),          // a type holds wherever it is used
-//     securityContext: { runAsUser: uid }, // one that is used here only
-//   }, checkMounts);                       // across fields: a function (object, at), see place.ts
+//   const container = objectValidator(
+//     {
+//       name: mustBeNonEmpty(dnsLabel),
+//       ports: list(containerPort),          // A named type.
+//       securityContext: { runAsUser: uid }, // An inline type.
+//     },
+//     checkMounts, // A cross-field check: (object, at) => void.
+//   );
 //
-// To add a rule of a field, add its row. Several facts of a field stand in brackets. Errors come in the order of the
-// rows, each as Kubernetes words it. What is absent reads as Go reads it: a text as '', a number as 0; a fact is asked
-// about that, unless it stands in `optional` (not when empty), `given` (not when absent) or `required`. The facts of
-// single values (`dnsLabel`, `oneOf`, ...) are in values.ts, those of fields that exclude or need each other in
-// choices.ts.
+// An array applies several validators to one field. Errors are reported in table order, in
+// kube-apiserver's wording. An unset field is validated as its Go zero value ('' or 0), unless its
+// validator is wrapped in `ifNonEmpty`, `ifSet`, `mustBeNonEmpty` or `mustBeSet`.
+//
+// See value-validators.ts for scalars (`dnsLabel`, `oneOf`) and union-validators.ts for fields that
+// require or exclude each other.
 import type { FieldError } from '../../object/field-error.js';
 import {
   isJsonObject,
@@ -26,21 +29,24 @@ import {
 import { isZero, sameMeaning, valueAt } from './fields.js';
 import { Place } from './place.js';
 
-/** Speaks at `at` about the value that is there. */
+/** Validates one value and reports errors to `at`, which points at that value. */
 export interface Fact<Scope = unknown> {
   (value: Json | undefined, at: Place<Scope>): void;
-  /** It has nothing to say of what is absent, and is not asked then: most fields are. */
+  /** If true, the validator is not called for unset fields. Most fields are unset. */
   readonly skipsAbsent?: boolean;
 }
-/** Speaks about the fields of an object together. */
+/** Validates several fields of an object together. */
 export type Rule<Scope = unknown> = (object: JsonObject, at: Place<Scope>) => void;
-/** What holds of a value: a fact, several in brackets, or the table of its fields. */
+/** A validator, an array of specs that all apply, or a table of nested fields. */
 export type Row<Scope = unknown> = Fact<Scope> | readonly Row<Scope>[] | Fields<Scope>;
 export interface Fields<Scope = unknown> {
   readonly [field: string]: Row<Scope>;
 }
 
-/** A type: rows of fields and rules across them, asked in their order. Nothing is said of an absent object. */
+/**
+ * Builds the validator of a type from field tables and cross-field checks, which run in order. An
+ * unset object is valid.
+ */
 export function facts<Scope = unknown>(
   ...parts: readonly (Fields<Scope> | Rule<Scope>)[]
 ): Fact<Scope> {
@@ -58,17 +64,18 @@ export function facts<Scope = unknown>(
 }
 
 interface Step<Scope> {
-  /** Undefined: a rule across fields. */
+  /** Undefined for a cross-field check. */
   readonly field: string | undefined;
   readonly check: Fact<Scope>;
 }
 
 const stepsOf = <Scope>(part: Fields<Scope> | Rule<Scope>): Step<Scope>[] =>
   typeof part === 'function'
-    ? [{ field: undefined, check: part as Fact<Scope> }] // as: it is asked about objects only
+    ? // Safe because it is only called with objects.
+      [{ field: undefined, check: part as Fact<Scope> }]
     : Object.entries(part).map(([field, row]) => ({ field, check: factOf(row) }));
 
-/** Marks a fact that has nothing to say of what is absent. */
+/** Marks a validator that accepts unset fields, so that it can be skipped for them. */
 export const skipsAbsent = <Scope>(fact: Fact<Scope>): Fact<Scope> =>
   Object.assign(fact, { skipsAbsent: true });
 
@@ -79,7 +86,7 @@ export function factOf<Scope>(row: Row<Scope>): Fact<Scope> {
 
 const isSeveral = <Scope>(row: Row<Scope>): row is readonly Row<Scope>[] => Array.isArray(row);
 
-/** Each speaks for itself; as brackets in a row. */
+/** Runs every validator, like an array in a field table. */
 export function all<Scope>(...rows: readonly Row<Scope>[]): Fact<Scope> {
   const parts = rows.map(factOf);
   const [only] = parts;
@@ -90,7 +97,7 @@ export function all<Scope>(...rows: readonly Row<Scope>[]): Fact<Scope> {
   return parts.every((part) => part.skipsAbsent === true) ? skipsAbsent(fact) : fact;
 }
 
-/** Each is asked only when those before it had nothing to say. */
+/** Runs the validators in order and stops after the first one that reports an error. */
 export function inTurn<Scope>(...rows: readonly Row<Scope>[]): Fact<Scope> {
   const parts = rows.map(factOf);
   return (value, at) => {
@@ -105,7 +112,10 @@ export function inTurn<Scope>(...rows: readonly Row<Scope>[]): Fact<Scope> {
 const isAbsent = (value: Json | undefined): value is undefined | null =>
   value === undefined || value === null;
 
-/** Not empty; begins with the words to say when it is, if there are any. */
+/**
+ * Reports a Required error if the field is unset or a zero value, and otherwise runs the
+ * validators. A string argument becomes the error detail.
+ */
 export function required<Scope = unknown>(...parts: readonly (string | Row<Scope>)[]): Fact<Scope> {
   const why = parts.find((part) => typeof part === 'string');
   const then = all(...parts.filter((part) => typeof part !== 'string'));
@@ -115,7 +125,7 @@ export function required<Scope = unknown>(...parts: readonly (string | Row<Scope
   };
 }
 
-/** These hold when the field is not empty. */
+/** Runs the validators unless the field is unset or a zero value. */
 export function optional<Scope>(...parts: readonly Row<Scope>[]): Fact<Scope> {
   const then = all(...parts);
   return skipsAbsent((value, at) => {
@@ -123,7 +133,7 @@ export function optional<Scope>(...parts: readonly Row<Scope>[]): Fact<Scope> {
   });
 }
 
-/** These hold when the field is there, be it empty: a pointer in Go. */
+/** Runs the validators if the field is set, even to a zero value. Use it for Go pointer fields. */
 export function given<Scope>(...parts: readonly Row<Scope>[]): Fact<Scope> {
   const then = all(...parts);
   return skipsAbsent((value, at) => {
@@ -131,7 +141,7 @@ export function given<Scope>(...parts: readonly Row<Scope>[]): Fact<Scope> {
   });
 }
 
-/** It is there, be it empty; begins with words as `required` does. */
+/** Like `mustBeNonEmpty`, but a zero value counts as set. */
 export function present<Scope = unknown>(...parts: readonly (string | Row<Scope>)[]): Fact<Scope> {
   const why = parts.find((part) => typeof part === 'string');
   const then = all(...parts.filter((part) => typeof part !== 'string'));
@@ -141,7 +151,7 @@ export function present<Scope = unknown>(...parts: readonly (string | Row<Scope>
   };
 }
 
-/** No pointer in Go: an object that is absent has the facts of an empty one. */
+/** Validates an unset object as an empty one. Use it for non-pointer Go structs. */
 export function struct<Scope>(row: Row<Scope>): Fact<Scope> {
   const type = factOf(row);
   return (value, at) => {
@@ -149,7 +159,7 @@ export function struct<Scope>(row: Row<Scope>): Fact<Scope> {
   };
 }
 
-/** Every item of a list. */
+/** Validates every item of a list. */
 export function list<Scope>(row: Row<Scope>): Fact<Scope> {
   const item = factOf(row);
   return skipsAbsent((value, at) => {
@@ -157,7 +167,7 @@ export function list<Scope>(row: Row<Scope>): Fact<Scope> {
   });
 }
 
-/** Every key of a map; errors point at its entry, as `data[key]`. */
+/** Validates every key of a map. Errors are reported on the entry, such as `data[key]`. */
 export const keys = <Scope>(key: Fact<Scope>): Fact<Scope> =>
   skipsAbsent((value, at) => {
     if (!isJsonObject(value)) return;
@@ -167,7 +177,9 @@ export const keys = <Scope>(key: Fact<Scope>): Fact<Scope> =>
     }
   });
 
-/** Whether an item before this one in the list has the same value here. */
+/**
+ * Records the value and returns true if an earlier item of the enclosing list had it in this field.
+ */
 export function isRepeated(value: Json = '', at: Place): boolean {
   const step = typeof at.step === 'number' ? '' : at.step;
   at.seen ??= new Map<string, Set<Json | undefined>>();
@@ -176,19 +188,19 @@ export function isRepeated(value: Json = '', at: Place): boolean {
   return seen.size === seen.add(value).size;
 }
 
-/** No other item of the list around it has the same value here. */
+/** Requires the value to be unique among the items of the enclosing list. */
 export const unique: Fact = (value, at) => {
   if (isRepeated(value, at)) at.duplicate('', value ?? '');
 };
 
-/** As `unique`, of a field of the items; the error points at the whole item. */
+/** Requires a field to be unique among list items, and reports the error on the whole item. */
 export const uniqueBy =
   (field: string): Rule =>
   (item, at) => {
     unique(item[field], at);
   };
 
-/** The errors point at another field: upstream's spelling, or its mistake. */
+/** Reports errors under another field name, to match kube-apiserver's spelling (or typo). */
 export const shownAs =
   <Value, Scope>(step: string | number, check: (value: Value, at: Place<Scope>) => void) =>
   (value: Value, at: Place<Scope>): void => {
@@ -200,7 +212,7 @@ export const shownAs =
     at.enter(own);
   };
 
-/** The errors point so many steps further up than the value is, as upstream's do here and there. */
+/** Reports errors `steps` levels above the value, as kube-apiserver does for some fields. */
 export const above =
   <Value, Scope>(steps: number, check: (value: Value, at: Place<Scope>) => void) =>
   (value: Value, at: Place<Scope>): void => {
@@ -209,11 +221,11 @@ export const above =
     for (const step of below) at.enter(step);
   };
 
-/** The errors of an item point at the whole list. */
+/** Reports the errors of a list item on the list itself. */
 export const atList = <Value, Scope>(check: (value: Value, at: Place<Scope>) => void) =>
   above(1, check);
 
-/** For a strategy's `validate`: what a type's facts say of an object. */
+/** Builds a strategy's `validate` function from field tables and cross-field checks. */
 export function against(
   ...parts: readonly (Fields | Rule)[]
 ): (object: KubeObject) => FieldError[] {
@@ -225,7 +237,10 @@ export function against(
   };
 }
 
-/** For a strategy's `validateUpdate` and `validateStatusUpdate`: rules that find the old object in their scope. */
+/**
+ * Builds a strategy's `validateUpdate` or `validateStatusUpdate` function. The validators receive
+ * the old object as `at.scope`.
+ */
 export const againstOld =
   (...rules: readonly Rule<KubeObject>[]) =>
   (object: KubeObject, old: KubeObject): FieldError[] => {
@@ -234,10 +249,10 @@ export const againstOld =
     return at.errors;
   };
 
-/** A field's path, and the path that upstream shows where it is another. */
+/** A field path, optionally paired with the path that kube-apiserver reports for it. */
 type Shown = string | readonly [path: string, shown: string];
 
-/** These fields, such as `spec.selector`, stay what they are. */
+/** Rejects changes to the fields at these paths, such as `spec.selector`. */
 export function unchanged(...fields: readonly Shown[]): Rule<KubeObject> {
   const rows = fields.map((field) => {
     const [path, shown] = typeof field === 'string' ? [field, field] : field;
@@ -252,5 +267,5 @@ export function unchanged(...fields: readonly Shown[]): Rule<KubeObject> {
   };
 }
 
-/** As `unchanged`, for kinds where that is all that an update must satisfy. */
+/** Builds a `validateUpdate` function that only checks for changes to immutable fields. */
 export const immutable = (...fields: readonly Shown[]) => againstOld(unchanged(...fields));

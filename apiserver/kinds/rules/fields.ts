@@ -1,12 +1,12 @@
-// Reading objects below `metadata`: what is absent reads as the zero value the Go types have,
-// and so does what has the wrong type (decoding has refused it long before; this keeps strategies total).
+// Typed accessors for the fields of API objects. An unset field reads as its Go zero value. So does
+// a field of the wrong type: decoding has already rejected it, and strategies never have to throw.
 import { ownValue, setKey } from '../../object/json.js';
 import type { Json, JsonObject } from '../../object/kube-object.js';
 import { isJsonObject } from '../../object/kube-object.js';
 import { isRoundedAnew } from '../../object/quantity.js';
 
 type Parent = JsonObject | undefined;
-/** What is read may be further down: `text(pod, 'metadata', 'name')`. */
+/** Further keys of a nested field, as in `getString(pod, 'metadata', 'name')`. */
 type Path = readonly string[];
 
 const noObjects: readonly JsonObject[] = [];
@@ -19,7 +19,7 @@ export function valueAt(parent: Parent, path: readonly string[]): Json | undefin
   return value;
 }
 
-/** Most paths are one key: no walk for those. */
+/** Skips the path traversal in the common case of a single key. */
 const read = (parent: Parent, key: string, below: readonly string[]): Json | undefined =>
   below.length === 0 ? parent?.[key] : valueAt(child(parent, key), below);
 
@@ -32,7 +32,10 @@ export function optionalText(parent: Parent, key: string, ...below: Path): strin
   return typeof value === 'string' ? value : undefined;
 }
 
-/** int64 beyond the safe range loses digits here: good for comparing with limits, not for storing. */
+/**
+ * An int64 beyond the safe integer range loses precision, so compare the result but do not store
+ * it.
+ */
 export function optionalInteger(parent: Parent, key: string, ...below: Path): number | undefined {
   const value = read(parent, key, below);
   if (typeof value === 'number') return value;
@@ -55,7 +58,10 @@ export function child(parent: Parent, key: string, ...below: Path): JsonObject |
   return isJsonObject(value) ? value : undefined;
 }
 
-/** The list itself, unless something in it is no object: callers copy it before they change it. */
+/**
+ * Returns the original array if all its items are objects, so callers must copy it before mutating
+ * it. Other items read as `{}`.
+ */
 export function children(parent: Parent, key: string, ...below: Path): readonly JsonObject[] {
   const value = read(parent, key, below);
   if (!Array.isArray(value) || value.length === 0) return noObjects;
@@ -69,7 +75,7 @@ export function texts(parent: Parent, key: string, ...below: Path): readonly str
   return value.every((item) => typeof item === 'string') ? value : value.map(asText);
 }
 
-/** A map of strings: labels, annotations, selectors, data. */
+/** Reads a map of strings, such as labels, annotations, a selector or ConfigMap data. */
 export const textMap = (
   parent: Parent,
   key: string,
@@ -81,7 +87,7 @@ export function textMapOf(value: Json | undefined): Readonly<Record<string, stri
   for (const key of Object.keys(value)) {
     if (typeof value[key] !== 'string') return onlyTexts(value);
   }
-  return value as Record<string, string>; // every value was just seen to be a string
+  return value as Record<string, string>; // Safe because the loop checked every value.
 }
 
 function onlyTexts(value: JsonObject): Record<string, string> {
@@ -94,7 +100,10 @@ function onlyTexts(value: JsonObject): Record<string, string> {
 export const isSet = (parent: Parent, key: string, ...below: Path): boolean =>
   (read(parent, key, below) ?? null) !== null;
 
-/** What Go cannot tell from an absent field, where it has no pointer: '', 0 and an empty list. */
+/**
+ * Returns true for values that a non-pointer Go field cannot distinguish from unset: '', 0 and an
+ * empty list.
+ */
 export const isZero = (value: Json | undefined): boolean =>
   value === undefined ||
   value === null ||
@@ -109,7 +118,6 @@ export const isEmpty = (value: Json | undefined): boolean =>
   (Array.isArray(value) && value.length === 0) ||
   (isJsonObject(value) && Object.keys(value).length === 0);
 
-/** The child object, made if absent. */
 export function ensure(parent: JsonObject, key: string): JsonObject {
   const current = parent[key];
   if (isJsonObject(current)) return current;
@@ -118,14 +126,17 @@ export function ensure(parent: JsonObject, key: string): JsonObject {
   return made;
 }
 
-/** Copies a field as `source` has it, absence included. */
+/** Copies a field from `source`, or deletes it from `target` if `source` does not have it. */
 export function copyField(target: JsonObject, source: Parent, key: string): void {
   const value = source?.[key];
   if (value === undefined) Reflect.deleteProperty(target, key);
   else target[key] = value;
 }
 
-/** A copy that has at these paths, such as `resources.requests.storage`, what `source` has there, absence included. */
+/**
+ * Returns a copy of `object` with the fields at these paths (such as `resources.requests.storage`)
+ * taken from `source`. Fields that `source` does not have are removed.
+ */
 export function withFieldsOf(
   object: Parent,
   source: Parent,
@@ -143,7 +154,10 @@ export function withFieldsOf(
   return copy;
 }
 
-/** Equality as the API server's own: absent, null and empty are one, the order of keys does not count. */
+/**
+ * Compares like apimachinery's `Semantic.DeepEqual`: unset, null and empty collections are equal,
+ * and key order is ignored.
+ */
 export function sameMeaning(a: Json | undefined, b: Json | undefined): boolean {
   if (a === b) return true;
   if (isHollow(a) && isHollow(b)) return true;
@@ -155,10 +169,13 @@ export function sameMeaning(a: Json | undefined, b: Json | undefined): boolean {
 
 type Sameness = (a: Json | undefined, b: Json | undefined, name: string) => boolean;
 
-/** Lists of amounts have these names. Texts elsewhere may look like amounts, and be none. */
+/** Fields that hold a ResourceList. Strings in other fields may only look like quantities. */
 const amountLists = new Set(['limits', 'requests', 'overhead']);
 
-/** How members of what lies in a field of this name are compared: it does not count how a version rounds amounts. */
+/**
+ * Returns the comparator for the entries of the named field. Quantities in a ResourceList are equal
+ * if they differ only in how an earlier frontdesk version rounded them.
+ */
 export const samenessIn = (name: string): Sameness =>
   amountLists.has(name) ? sameAmount : sameField;
 

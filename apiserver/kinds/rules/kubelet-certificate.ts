@@ -1,10 +1,13 @@
-// Who is given a kubelet's certificate without anybody approving it: whoever may `create` one of these subresources of
-// certificatesigningrequests.
+// A kubelet client CSR is approved automatically if its requester may `create` one of these
+// subresources of certificatesigningrequests.
 import type { CertificateRequest } from '../../pki/certificate-request.js';
 
 export type CertificateRight = 'selfnodeclient' | 'nodeclient';
 
-/** One of them is enough. The first is for one's own certificate only. */
+/**
+ * Returns the subresources that allow automatic approval; permission on any one is enough.
+ * `selfnodeclient` applies only if the user requests a certificate for its own name.
+ */
 export const rightsToCertificate = (
   user: string,
   asked: CertificateRequest | undefined,

@@ -1,4 +1,4 @@
-// What holds of status.conditions of the type that most newer kinds share (metav1.Condition): one of each type, all fields filled in.
+// Validates lists of metav1.Condition, which most newer kinds use for `status.conditions`.
 import { isConditionReason } from '../../object/names.js';
 import { against, facts, list, present, required, unique } from './facts.js';
 import { atLeast, bytesMax, format, oneOf, qualifiedName } from './values.js';
@@ -14,5 +14,5 @@ const condition = facts({
 
 export const metaConditions = list(condition);
 
-/** For a strategy's `validateStatusUpdate`. */
+/** A `validateStatusUpdate` function for kinds that only need their conditions checked. */
 export const checkConditions = against({ status: { conditions: metaConditions } });

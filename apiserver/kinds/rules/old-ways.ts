@@ -1,11 +1,10 @@
-// What still works and has a better way by now, in the words of kube-apiserver's warnings. The kinds say where they look for it.
+// Warnings about deprecated labels, annotations and volume sources, in kube-apiserver's wording.
 import { ownValue } from '../../object/json.js';
 import type { JsonObject } from '../../object/kube-object.js';
 import { isIntegerQuantity } from '../../object/quantity.js';
 import { child, children, isSet, text, textMap } from './fields.js';
 import { quantities } from './quantities.js';
 
-/** Of nodes. */
 const renamedLabels: Readonly<Record<string, string>> = {
   'beta.kubernetes.io/arch': 'deprecated since v1.14; use "kubernetes.io/arch" instead',
   'beta.kubernetes.io/os': 'deprecated since v1.14; use "kubernetes.io/os" instead',
@@ -17,10 +16,10 @@ const renamedLabels: Readonly<Record<string, string>> = {
     'deprecated since v1.17; use "node.kubernetes.io/instance-type" instead',
 };
 
-/** Undefined: the label has its name still. */
+/** Returns the deprecation message of a node label, or undefined if it is not deprecated. */
 export const whyRenamed = (label: string): string | undefined => ownValue(renamedLabels, label);
 
-/** Of a node selector's term; `path` leads to it. */
+/** Warns about deprecated node labels in the node selector term at `path`. */
 export const renamedKeys = (term: JsonObject | undefined, path: string): string[] =>
   children(term, 'matchExpressions').flatMap((expression, index) => {
     const key = text(expression, 'key');
@@ -50,7 +49,7 @@ export const accountAnnotations = {
     'deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets',
 };
 
-/** `path` leads to the object whose metadata has them, with a dot behind it. */
+/** `path` is the field path of `object`, including a trailing dot unless it is empty. */
 export function annotationWarnings(
   object: JsonObject,
   known: Readonly<Record<string, string>>,
@@ -64,7 +63,7 @@ export function annotationWarnings(
 
 type Gone = readonly [field: string, shown: string, since: string];
 
-/** Sources of persistent volumes, as the warnings write them. */
+/** Deprecated volume sources that both PersistentVolumes and Pods can use. */
 const goneSources: readonly Gone[] = [
   ['cephfs', 'cephfs', 'deprecated in v1.28, non-functional in v1.31+'],
   ['photonPersistentDisk', 'photonPersistentDisk', 'deprecated in v1.11, non-functional in v1.16+'],
@@ -74,14 +73,14 @@ const goneSources: readonly Gone[] = [
   ['rbd', 'rbd', 'deprecated in v1.28, non-functional in v1.31+'],
 ];
 
-/** Those that Pods alone can name. */
+/** Deprecated volume sources that are reported only for Pods. */
 const goneOfPods: readonly Gone[] = [
   ['gitRepo', 'gitRepo', 'deprecated in v1.11, and disabled by default in v1.33+'],
   ['flocker', 'flocker', 'deprecated in v1.22, non-functional in v1.25+'],
   ['quobyte', 'quobyte', 'deprecated in v1.22, non-functional in v1.25+'],
 ];
 
-/** `path` leads to what has the source. */
+/** `path` is the field path of the object that contains the volume source. */
 const goneIn = (volume: JsonObject, path: string, gone = goneSources): string[] =>
   gone.flatMap(([field, shown, since]) =>
     isSet(volume, field) ? [`${path}.${shown}: ${since}`] : [],
@@ -89,7 +88,10 @@ const goneIn = (volume: JsonObject, path: string, gone = goneSources): string[] 
 
 const goneFromPods = new Map([...goneSources, ...goneOfPods].map((gone) => [gone[0], gone]));
 
-/** Of a Pod's volumes; `path` leads to its spec. There may be tens of thousands, and `max` warnings are enough. */
+/**
+ * Warns about the volumes of the Pod spec at `path`. Stops after `max` warnings, because a spec can
+ * have tens of thousands of volumes.
+ */
 export function podVolumeWarnings(spec: JsonObject, path: string, max: number): string[] {
   const warnings: string[] = [];
   for (const [index, volume] of children(spec, 'volumes').entries()) {
@@ -120,7 +122,7 @@ export function volumeWarnings(volume: JsonObject): string[] {
   return warnings.concat(required.flatMap((term, at) => renamedKeys(term, `${terms}[${at}]`)));
 }
 
-/** Parts of a byte that somebody asks for; `path` leads to the resources. */
+/** Warns about fractional byte values in the resource requirements at `path`. */
 export const fractionWarnings = (
   resources: JsonObject | undefined,
   path: string,
@@ -130,7 +132,7 @@ export const fractionWarnings = (
     fractionsOf(child(resources, kind), `${path}.${kind}`, countedInBytes),
   );
 
-/** `path` leads to the list. */
+/** Warns about fractional byte values in the ResourceList at `path`. */
 export const fractionsOf = (
   amounts: JsonObject | undefined,
   path: string,
@@ -143,6 +145,6 @@ export const fractionsOf = (
       return `${path}[${name}]: fractional byte value ${shown} is invalid, must be an integer`;
     });
 
-/** `path` leads to the claim's spec. */
+/** Warns about fractional storage values in the PVC spec at `path`. */
 export const claimFractions = (spec: JsonObject | undefined, path: string): string[] =>
   fractionWarnings(child(spec, 'resources'), `${path}.resources`, ['storage']);

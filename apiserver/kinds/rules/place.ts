@@ -1,6 +1,6 @@
-// Place: where a check stands in an object, and where it says what is wrong there. Fields are named from the place:
-// standing at `spec.ports[1]`, `at.required('name')` is about `spec.ports[1].name`, and '' is the place itself. The
-// path is put together only when there is an error to show.
+// Tracks the current field path during validation and collects field errors. Field arguments are
+// relative to that path: at `spec.ports[1]`, `at.required('name')` reports `spec.ports[1].name`,
+// and '' reports the path itself. The path string is built only when an error is reported.
 import {
   duplicate,
   type FieldError,
@@ -19,11 +19,11 @@ type Step = string | number;
 
 export class Place<Scope = unknown> {
   readonly errors: FieldError[];
-  /** What the rules of a type must know of the object around it; most need nothing. */
+  /** Extra data for validators, such as the old object or the enclosing Pod. Most need none. */
   readonly scope: Scope;
   readonly #root: string;
   readonly #steps: Step[];
-  /** Values met in the list around this place, for `unique`. */
+  /** Values seen so far in the enclosing list, by field name. Used by `unique`. */
   seen: Map<Step, Set<Json | undefined>> | undefined;
 
   constructor(scope: Scope, root = '', errors: FieldError[] = [], steps: Step[] = []) {
@@ -33,12 +33,12 @@ export class Place<Scope = unknown> {
     this.#steps = steps;
   }
 
-  /** The same place, for the rules of a type that must know more. */
+  /** Returns a context with the same path and error list but a different scope. */
   with<Inner>(scope: Inner): Place<Inner> {
     return new Place(scope, this.#root, this.errors, this.#steps);
   }
 
-  /** Nobody reads more errors than these. */
+  /** True once the error limit is exceeded. Further errors are dropped. */
   get isFull(): boolean {
     return this.errors.length > violationsMax;
   }
@@ -51,17 +51,17 @@ export class Place<Scope = unknown> {
     this.#steps.pop();
   }
 
-  /** Goes up so many steps; returns them. */
+  /** Removes the last `steps` path segments and returns them. */
   leaveAll(steps: number): readonly Step[] {
     return this.#steps.splice(-steps);
   }
 
-  /** The name of the field this place is, or the position in a list. */
+  /** The last path segment: a field name or a list index. */
   get step(): Step {
     return this.#steps.at(-1) ?? '';
   }
 
-  /** What a fact says of the value of a field here. */
+  /** Runs a validator on the value of a child field. */
   check<Value extends Json | undefined>(
     field: string,
     value: Value,
@@ -72,7 +72,7 @@ export class Place<Scope = unknown> {
     this.leave();
   }
 
-  /** Stands at one item after the other of the list here. */
+  /** Validates each item of the list at the current path. */
   items<Item extends Json>(
     items: readonly Item[],
     check: (item: Item, at: Place<Scope>, index: number) => void,
@@ -88,7 +88,7 @@ export class Place<Scope = unknown> {
     this.seen = around;
   }
 
-  /** Stands at one item after the other of the list in a field. */
+  /** Validates each item of the list in a child field. */
   each<Item extends Json>(
     field: string,
     items: readonly Item[],
@@ -99,7 +99,10 @@ export class Place<Scope = unknown> {
     this.leave();
   }
 
-  /** Tells what `make` makes, unless there is more than anybody reads: a text of commas may break a rule a million times. */
+  /**
+   * Adds an error unless the limit is exceeded. Errors are created lazily, because one
+   * comma-separated string can fail a check a million times.
+   */
   #tell(make: () => FieldError): void {
     if (!this.isFull) this.errors.push(make());
   }
@@ -119,7 +122,7 @@ export class Place<Scope = unknown> {
     this.#tell(() => invalid(this.path(field), value, why));
   }
 
-  /** As `invalid`, where the server does not show the value. */
+  /** Like `invalid`, but leaves the value out of the message. */
   wrong(field: string, why: string): void {
     this.#tell(() => ({
       reason: 'FieldValueInvalid',
@@ -132,7 +135,9 @@ export class Place<Scope = unknown> {
     this.#tell(() => forbiddenField(this.path(field), why));
   }
 
-  /** `supported` is shown as it is given; upstream's lists are sorted, most of them. */
+  /**
+   * Lists `supported` in the order provided. kube-apiserver sorts most of its lists, but not all.
+   */
   unsupported(field: string, value: Json | undefined, supported: readonly string[]): void {
     this.#tell(() => unsupported(this.path(field), value, supported));
   }

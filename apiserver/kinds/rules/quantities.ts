@@ -1,5 +1,5 @@
-// Quantities inside objects: parsed once per text, since few different ones are in use (`100m`, `1Gi`), and
-// resource lists (`limits`, `requests`, `capacity`, `hard`) in canonical form, as the server writes them back.
+// Parses and canonicalizes quantities and ResourceLists (`limits`, `requests`, `capacity`, `hard`).
+// Parsed quantities are cached, because clusters use few distinct values (`100m`, `1Gi`).
 import { setKey } from '../../object/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import {
@@ -13,7 +13,7 @@ import { refuseMany } from './defaults.js';
 interface Known {
   readonly quantity: Quantity;
   readonly canonical: string;
-  /** As a resource list has it: nothing is smaller than a thousandth. */
+  /** The canonical form within a ResourceList, which is rounded to milli precision. */
   readonly amount: string;
 }
 
@@ -34,19 +34,25 @@ function read(value: Json | undefined): Known | undefined {
   return entry;
 }
 
-/** Undefined when it is none: decoding speaks about that. */
+/** Returns undefined if the value is not a quantity. Decoding reports that error. */
 export const quantityOf = (value: Json | undefined): Quantity | undefined => read(value)?.quantity;
 
 export const isNegative = (quantity: Quantity): boolean => quantity.nano < 0n;
 
-/** As the server writes it back: `1000m` is `1`. For the tables of defaults. */
+/** A defaulter that rewrites a quantity in canonical form, for example `1000m` to `1`. */
 export const canonical = (value: Json | undefined): Json | undefined =>
   read(value)?.canonical ?? value;
 
-/** Names in a resource list. A body has room for three times as many, and a dozen rules look at each. */
+/**
+ * Limits the entries of a ResourceList. A request body can hold three times as many, and about a
+ * dozen validators visit each entry.
+ */
 const amountsMax = 50_000;
 
-/** Of all that a resource list names. Throws ApiError (413) for too many. */
+/**
+ * Canonicalizes every quantity of a ResourceList in place.
+ * @throws ApiError (413) if the list has too many entries.
+ */
 export function canonicalAmounts(list: Json | undefined): Json | undefined {
   if (!isJsonObject(list)) return list;
   const names = Object.keys(list);
@@ -55,14 +61,14 @@ export function canonicalAmounts(list: Json | undefined): Json | undefined {
   return list;
 }
 
-/** Adds to a resource list what only the other names. */
+/** Adds the entries of `other` that `list` does not have. */
 export function addMissing(list: JsonObject, other: JsonObject = {}): JsonObject {
   for (const [name, value] of Object.entries(other))
     if (value !== undefined && !Object.hasOwn(list, name)) setKey(list, name, value);
   return list;
 }
 
-/** The list's entries that are quantities, in its order. */
+/** Returns the entries of a ResourceList that are valid quantities, in order. */
 export function quantities(list: JsonObject | undefined): [name: string, value: Quantity][] {
   const found: [string, Quantity][] = [];
   if (list === undefined) return found;

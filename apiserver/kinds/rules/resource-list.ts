@@ -1,4 +1,4 @@
-// A ResourceList (`limits`, `requests`, `capacity`, `hard`): known names, amounts that make sense for them.
+// Validates the names and quantities of a ResourceList (`limits`, `requests`, `capacity`, `hard`).
 import {
   formatQuantity,
   isIntegerQuantity,
@@ -17,17 +17,17 @@ import {
 } from './resource-names.js';
 import { format } from './values.js';
 
-/** Not negative, and whole where the resource is counted. */
+/** Requires a non-negative quantity, and an integer for resources that cannot be divided. */
 export function checkAmount(name: string, amount: Quantity, at: Place): void {
   const refuse = (why: string): void => {
     at.invalid('', formatQuantity(amount), why);
   };
   if (isNegative(amount)) refuse('must be greater than or equal to 0');
-  // The name takes longer to look at than the number.
+  // The quantity is checked first, because checking the name is slower.
   if (!isIntegerQuantity(amount) && isWholeNumbered(name)) refuse('must be an integer');
 }
 
-/** `name` speaks of the names that may stand here. */
+/** Builds a ResourceList validator. `validateName` checks each resource name. */
 export const resourceList = (name: Fact): Fact =>
   skipsAbsent((list, at) => {
     if (!isJsonObject(list)) return;

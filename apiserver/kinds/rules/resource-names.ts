@@ -1,4 +1,4 @@
-// Names of compute and quota resources, and what each family of names allows (overcommit, fractions).
+// Classifies and validates the names of compute and quota resources.
 import { isQualifiedName, type NameCheck } from '../../object/names.js';
 
 const containerNames = new Set(['cpu', 'memory', 'ephemeral-storage']);
@@ -27,7 +27,9 @@ export const isHugePages = (name: string): boolean => name.startsWith('hugepages
 const isQuotaHugePages = (name: string): boolean =>
   isHugePages(name) || name.startsWith('requests.hugepages-');
 
-/** Unprefixed, or in kubernetes.io: those the project itself defines. */
+/**
+ * Returns true for resources that Kubernetes defines: unprefixed or in the kubernetes.io domain.
+ */
 export const isNative = (name: string): boolean =>
   !name.includes('/') || name.includes('kubernetes.io/');
 
@@ -47,14 +49,14 @@ export const isStandardQuotaName = (name: string): boolean =>
 
 const isStandard = (name: string): boolean => isStandardQuotaName(name) || name === 'storage';
 
-/** Any resource name: standard, or qualified by a domain. */
+/** Validates a resource name, which must be standard or qualified by a domain. */
 export function isResourceName(name: string): readonly string[] {
   const problems = isQualifiedName(name);
   if (problems.length > 0 || name.includes('/') || isStandard(name)) return problems;
   return ['must be a standard resource type or fully qualified'];
 }
 
-/** In a container's requests and limits. */
+/** Validates a resource name in a container's requests or limits. */
 export function isContainerResourceName(name: string): readonly string[] {
   if (containerNames.has(name)) return [];
   const problems = isResourceName(name);

@@ -1,12 +1,12 @@
-// Signer names, `example.com/signer`: a domain of at least two labels and a path.
+// Validates signer names such as `example.com/signer`: a domain of at least two labels, and a path.
 import { isDns1123Label, isDns1123Subdomain } from '../../object/names.js';
 import { type Fact, required } from './facts.js';
 import { asText } from './fields.js';
 
-/** Of kubelets' own certificates: a controller may approve them. */
+/** The signer of kubelet client certificates, which a controller may approve automatically. */
 export const kubeletClient = 'kubernetes.io/kube-apiserver-client-kubelet';
 
-/** The longest domain, a slash, and five labels with dots between them. */
+/** Allows for the longest domain, a slash, and five labels separated by dots. */
 const bytesMax = 571;
 
 export const signerName: Fact = required((value, at) => {

@@ -1,11 +1,12 @@
-// What most kinds do with status: nobody sets it on creation, the main endpoint leaves it alone.
+// Strategy helpers for kinds with a status subresource. Status is cleared on create and preserved
+// on updates to the main resource.
 import type { JsonObject, KubeObject } from '../../object/kube-object.js';
 import type { Strategy } from '../resource.js';
 import { againstOld, facts } from './facts.js';
 import { child, copyField, integer, optionalInteger } from './fields.js';
 import { notNegative } from './values.js';
 
-/** `zero` holds the numbers that are served even when 0. */
+/** `zero` holds the counters that are serialized even when they are 0. */
 export const clearStatus =
   (zero: JsonObject = {}) =>
   (object: KubeObject): void => {
@@ -16,7 +17,7 @@ export function keepStatus(object: KubeObject, old: KubeObject): void {
   copyField(object, old, 'status');
 }
 
-/** prepareForCreate and prepareForUpdate of a kind with nothing but a status. */
+/** Returns `prepareForCreate` and `prepareForUpdate` for a kind that only needs status handling. */
 export const withStatus = (
   zero: JsonObject = {},
 ): Pick<Strategy, 'prepareForCreate' | 'prepareForUpdate'> => ({
@@ -24,10 +25,13 @@ export const withStatus = (
   prepareForUpdate: keepStatus,
 });
 
-/** A counter, one that it is a part of, and what to say when it is more. */
+/** A counter, the counter that it must not exceed, and the error message. */
 type Part = readonly [field: string, whole: string, why: string];
 
-/** Counters of a workload's status: none below zero, none above what it counts a part of. */
+/**
+ * Builds a validator for a workload's status counters. No counter may be negative or exceed its
+ * bound, and `collisionCount` may not decrease.
+ */
 export function checkCounters(fields: readonly string[], parts: readonly Part[] = []) {
   const counters = facts(Object.fromEntries(fields.map((field) => [field, notNegative])));
   return againstOld((object, at) => {
@@ -45,7 +49,7 @@ export function checkCounters(fields: readonly string[], parts: readonly Part[] 
 
 const overReplicas = 'cannot be greater than status.replicas';
 
-/** These count some of the replicas. */
+/** Bounds each of these counters by `status.replicas`. */
 export const ofReplicas = (...fields: readonly string[]): readonly Part[] =>
   fields.map((field) => [field, 'replicas', overReplicas]);
 

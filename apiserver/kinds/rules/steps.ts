@@ -1,9 +1,11 @@
-// Rules that are asked one after the other, until one has said enough.
+// Runs validators in sequence, with the option to stop early after an error.
 import type { Rule } from './facts.js';
 
 export interface Step<Scope> {
   readonly rule: Rule<Scope>;
-  /** When it speaks, those below it are not asked: they would be about what is wrong anyway. */
+  /**
+   * If this step reports an error, skips the later steps, whose errors would only follow from it.
+   */
   readonly isDecisive?: true;
 }
 

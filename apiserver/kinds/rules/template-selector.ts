@@ -1,16 +1,17 @@
-// The selector of a workload: not empty, and it selects the pods its own template makes.
+// Validates that a workload's selector is not empty and matches the labels of its Pod template.
 import { labelSelectorFrom } from '../../object/selectors.js';
 import type { Rule } from './facts.js';
 import { child, isEmpty, textMap } from './fields.js';
 import { labelSelector } from './values.js';
 
-/** `kind` as the server's words have it. */
+/** `kind` is spelled as in kube-apiserver's error message, such as `daemonset`. */
 export const selectsTemplate =
   (kind: string): Rule =>
   (spec, at) => {
     const selector = child(spec, 'selector');
     if (selector === undefined) {
-      // It selects nothing, so not these pods either; of a DaemonSet kube-apiserver says only that.
+      // A missing selector matches nothing, so it does not match the template either. For a
+      // DaemonSet, kube-apiserver reports only the mismatch.
       if (kind !== 'daemonset') at.required('selector');
       checkMatches(spec, at);
       return;

@@ -1,5 +1,5 @@
-// Facts of single values, the words of the tables in facts.ts: formats, ranges, choices, sizes, selectors. Formats say
-// what is wrong as object/names.ts words it.
+// Validators for single values: formats, ranges, enums, sizes and selectors. The messages for name
+// formats come from object/names.ts.
 import {
   isCanonicalCidr,
   isCanonicalIp,
@@ -16,6 +16,7 @@ import { all, type Fact, required, skipsAbsent } from './facts.js';
 import { asText, textMapOf } from './fields.js';
 import { isNegative, quantityOf } from './quantities.js';
 
+/** Builds a string validator from a function that returns error messages. */
 export function format(isFine: names.NameCheck): Fact {
   const fact: Fact = (value, at) => {
     if (at.isFull) return;
@@ -40,7 +41,10 @@ export const canonicalIp = format(isCanonicalIp);
 export const canonicalCidr = format(isCanonicalCidr);
 export const interfaceAddress = format(isInterfaceAddress);
 
-/** A condition, and what to say of a value that does not meet it. What is absent is read as empty. */
+/**
+ * Creates a factory for validators that consist of a predicate and an error message. An unset field
+ * is tested as its zero value.
+ */
 const conditionOf =
   <Value extends Json>(read: (value: Json | undefined) => Value) =>
   (holds: (value: Value) => boolean, why: string): Fact => {
@@ -67,7 +71,7 @@ export const between = (
   why = `must be between ${min} and ${max}, inclusive`,
 ): Fact => numberThat((value) => value >= min && value <= max, why);
 
-/** `*` means all, so that its neighbours are redundant and refused. */
+/** Rejects a list that has other items in addition to the wildcard `*`. */
 export const starAlone = (what: string): Fact =>
   listThat(
     (values) => values.length <= 1 || !values.includes('*'),
@@ -77,26 +81,28 @@ export const starAlone = (what: string): Fact =>
 export const notNegative = atLeast(0);
 export const portNumber = between(1, 65_535);
 
-/** An IntOrString: a port's number, or the name of one. */
+/** Validates an IntOrString port: a port number or a port name. */
 export const port: Fact = (value, at) => {
   (typeof value === 'string' ? portName : portNumber)(value, at);
 };
 
-/** For fields that may not be there: `given(forbidden(why))`. */
+/**
+ * Always reports a Forbidden error. Use `ifSet(forbidden(detail))` for a field that must be unset.
+ */
 export const forbidden =
   (why: string): Fact =>
   (_value, at) => {
     at.forbidden('', why);
   };
 
-/** As `forbidden`, where upstream calls the value invalid. */
+/** Like `forbidden`, but reports an Invalid error. */
 export const refused =
   (why: string): Fact =>
   (value, at) => {
     at.invalid('', value, why);
   };
 
-/** As upstream lists them: sorted, most of them. */
+/** Validates an enum. Pass the values in the order of kube-apiserver's message (usually sorted). */
 export const oneOf =
   (...supported: readonly string[]): Fact =>
   (value, at) => {
@@ -113,7 +119,7 @@ export const itemsMax = (max: number): Fact =>
     if (Array.isArray(value) && value.length > max) at.tooMany('', value.length, max);
   });
 
-/** The name under which a CSI driver registers. */
+/** Validates the name under which a CSI driver registers. */
 export const csiDriverName = all(
   required(),
   bytesMax(63),
@@ -134,7 +140,7 @@ export const positiveQuantity =
       at.invalid('', formatQuantity(quantity), why);
   };
 
-/** Keys and values of labels, of a nodeSelector, of a service's selector. */
+/** Validates label keys and values, also in a `nodeSelector` or a Service's selector. */
 export const labels = skipsAbsent((value, at) => {
   at.errors.push(...validateLabels(textMapOf(value), at.path()));
 });
