@@ -1,12 +1,15 @@
-// What a caller needs for each operation on keys and leases. Called where the operation meets the state: at apply for
-// what goes through the log, in the same turn as the read for what does not, so that no change of roles lies between.
-// Every function throws StoreError ('user-empty', 'auth-old-revision', 'permission-denied'); no caller: trusted.
+// Permission checks for operations on keys and leases. Operations that go through the Raft log are
+// checked when they are applied. Other reads are checked in the same event-loop iteration as the
+// read, so that no role change can come in between.
+//
+// Every function throws StoreError ('user-empty', 'auth-old-revision' or 'permission-denied') on
+// failure. An operation without a caller is trusted.
 import type { DeleteOp, Op, PutOp, RangeQuery, Txn } from '../kv.js';
 import type { Caller } from '../node.js';
 import { keyBytes } from '../state/tables/sorted-map.js';
 import type { AuthStore } from './auth-store.js';
 
-/** A lease's keys as latin1 text (see sorted-map.ts); none when there is no such lease. */
+/** Returns a lease's keys as latin1 strings (see sorted-map.ts), or none if it does not exist. */
 export type LeaseKeys = (lease: bigint) => readonly string[];
 
 export interface AccessParts {
@@ -18,10 +21,10 @@ export function checkRange({ auth }: AccessParts, caller: Caller | undefined, qu
   auth.checkAccess(caller, 'read', query);
 }
 
-/** Both branches count, whichever would run, and nested txns with theirs. */
+/** Checks both branches, regardless of which one would run, including nested transactions. */
 export function checkTxnAccess(parts: AccessParts, caller: Caller | undefined, txn: Txn): void {
   if (caller === undefined || !parts.auth.isEnabled) return;
-  // A txn without compares and ops touches no key, but asks for a login all the same.
+  // An empty transaction touches no key, but still requires an authenticated user.
   parts.auth.checkLogin(caller);
   for (const compare of txn.compare) parts.auth.checkAccess(caller, 'read', compare);
   for (const op of txn.success) checkOp(parts, caller, op);
@@ -55,7 +58,10 @@ function checkDelete({ auth }: AccessParts, caller: Caller, op: DeleteOp): void 
   if (op.prevKv) auth.checkAccess(caller, 'read', op);
 }
 
-/** To revoke a lease, keep it alive or attach a key to it: writing every key it has, for they fall with it. */
+/**
+ * Revoking a lease, renewing it or attaching a key to it requires write permission on all of its
+ * keys, because they are deleted with the lease.
+ */
 export function checkLeaseWrite(
   parts: AccessParts,
   caller: Caller | undefined,
@@ -64,7 +70,7 @@ export function checkLeaseWrite(
   checkLeaseKeys(parts, caller, lease, 'write');
 }
 
-/** To be told a lease's keys: reading every one. */
+/** Listing a lease's keys requires read permission on all of them. */
 export function checkLeaseRead(
   parts: AccessParts,
   caller: Caller | undefined,

@@ -1,5 +1,5 @@
-// What each change of users and roles asks for and does, with etcd's order of checks. A change that throws has changed
-// nothing; one that changes anything but enables raises the auth revision by one.
+// Validates and applies changes to users and roles, with checks in the same order as etcd. A change
+// that throws has no effect. Every effective change except `enable` increments the auth revision.
 import assert from 'node:assert/strict';
 import { StoreError } from '../errors.js';
 import type { KeyRange } from '../kv.js';
@@ -11,13 +11,13 @@ export type AccountChange = Exclude<AuthChange, { readonly action: 'authenticate
 
 const noPassword = new Uint8Array(0);
 
-/** Throws StoreError. */
+/** @throws StoreError if the change is rejected. */
 export function changeAccounts(accounts: Accounts, change: AccountChange): void {
   const hasChanged = run(accounts, change);
   if (hasChanged && change.action !== 'enable') accounts.raiseRevision();
 }
 
-/** False: it was so already. */
+/** Returns false if the change is a no-op. */
 function run(accounts: Accounts, change: AccountChange): boolean {
   switch (change.action) {
     case 'enable':
@@ -45,7 +45,7 @@ function run(accounts: Accounts, change: AccountChange): boolean {
     case 'revoke-permission':
       return revokePermission(accounts, change.role, change);
     default:
-      // From the log's bytes it could be one of a later version.
+      // A log entry written by a newer version may contain an unknown action.
       change satisfies never;
       assert.fail('an auth change of an unknown kind');
   }
@@ -75,14 +75,14 @@ function deleteUser(accounts: Accounts, name: string): boolean {
   return true;
 }
 
-/** A user who is without a password stays so. */
+/** A user created with `noPassword` remains without a password. */
 function changePassword(accounts: Accounts, name: string, password: Uint8Array): boolean {
   const user = accounts.knownUser(name);
   accounts.putUser({ ...user, password: user.options?.noPassword ? noPassword : password });
   return true;
 }
 
-/** The role root is always there, row or not. */
+/** The root role can be granted even if it was never created. */
 function grantRole(accounts: Accounts, name: string, role: string): boolean {
   const user = accounts.knownUser(name);
   if (role !== rootName) accounts.knownRole(role);
@@ -125,7 +125,7 @@ function grantPermission(accounts: Accounts, role: string, permission: KeyPermis
   const { type, key, end } = permission;
   const granted = { type, key, ...(end && end.length > 0 && { end }) };
   const at = permissions.findIndex((other) => isSameRange(other, permission));
-  // Sorting is stable: of two with one key the older stays in front.
+  // The sort is stable, so of two permissions with the same key the older one stays first.
   const changed =
     at >= 0
       ? permissions.with(at, granted)

@@ -1,5 +1,5 @@
-// Users, roles, whether authentication is on and the auth revision, each change of them also a row of etcd's three
-// tables. Plain keeping: what may be changed and when is said in account-changes.ts.
+// Holds users, roles, the auth-enabled flag and the auth revision, and writes every change to
+// etcd's three auth buckets. Changes are validated by applyAuthChange, not here.
 import { StoreError } from '../errors.js';
 import type { KeyPermission } from '../node.js';
 import { counterBytes, readCounter } from '../state/tables/counter.js';
@@ -7,7 +7,7 @@ import type { Tables } from '../state/tables/tables.js';
 import type { WriteBuffer } from '../state/tables/write-buffer.js';
 import { decodeRole, decodeUser, encodeRole, encodeUser, type UserRow } from './rows.js';
 
-/** The name of the user and of the role that may do everything. */
+/** The name of both the superuser and the superuser role. */
 export const rootName = 'root';
 const enabledKey = Buffer.from('authEnabled');
 const revisionKey = Buffer.from('authRevision');
@@ -23,7 +23,7 @@ export class Accounts {
     this.#buffer = buffer;
     this.#isEnabled = tables.get('auth', enabledKey)?.[0] === 1;
     const revision = tables.get('auth', revisionKey);
-    // A new store has no row yet, and an old etcd may have left a zero.
+    // A new store has no stored revision, and an old etcd may have stored zero.
     this.#revision = revision === undefined ? 1 : Math.max(1, readCounter(revision));
     for (const { value } of tables.scan('authUsers')) {
       const user = decodeUser(value);
@@ -47,7 +47,7 @@ export class Accounts {
     return this.#users.get(name);
   }
 
-  /** Error: 'user-not-found'. */
+  /** @throws StoreError 'user-not-found'. */
   knownUser(name: string): UserRow {
     const user = this.#users.get(name);
     if (!user) throw new StoreError('user-not-found');
@@ -58,14 +58,14 @@ export class Accounts {
     return this.#roles.get(name);
   }
 
-  /** Error: 'role-not-found'. */
+  /** @throws StoreError 'role-not-found'. */
   knownRole(name: string): readonly KeyPermission[] {
     const permissions = this.#roles.get(name);
     if (!permissions) throw new StoreError('role-not-found');
     return permissions;
   }
 
-  /** Sorted by their bytes, as the other list. */
+  /** Returns the names in byte order, as does `roleNames`. */
   userNames(): readonly string[] {
     return [...this.#users.keys()].sort(compareNames);
   }
@@ -109,7 +109,7 @@ export function hasRootRole(user: UserRow): boolean {
   return user.roles.includes(rootName);
 }
 
-/** By their bytes in UTF-8, as Go sorts them. */
+/** Compares names by their UTF-8 bytes, which is how Go sorts strings. */
 export function compareNames(a: string, b: string): number {
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }

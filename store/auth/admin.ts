@@ -1,5 +1,5 @@
-// AuthAdmin on one member: changes go through the log, reads are answered from the state here once it holds every
-// change acknowledged before. Passwords are hashed and checked here, outside the log.
+// Implements AuthAdmin on one member. Changes go through the Raft log, and reads are linearizable
+// reads of the local state. Passwords are hashed and verified here, so they never reach the log.
 import { StoreError } from '../errors.js';
 import type { Clock } from '../clock.js';
 import type { Revision } from '../kv.js';
@@ -12,23 +12,26 @@ import { drawTokenLetters, tokenIndex } from './simple-tokens.js';
 import type { TokenOption } from './token-option.js';
 
 export interface AuthAdminParts {
-  /** The state now: a snapshot from the leader replaces it. */
+  /** Returns the current AuthStore. Installing a snapshot from the leader replaces it. */
   readonly auth: () => AuthStore;
-  /** Resolves when applied; rejects with what it was refused with. */
+  /** Resolves when the command has been applied, or rejects with the command's error. */
   readonly propose: (command: AuthCommand) => Promise<AuthResult & { readonly revision: Revision }>;
-  /** Resolves when `auth()` holds every change acknowledged before the call. */
+  /** Resolves when `auth()` reflects every change that was acknowledged before the call. */
   readonly confirmRead: () => Promise<void>;
   readonly appliedIndex: () => number;
   readonly tokens: TokenOption;
   readonly bcryptCost: number;
   readonly clock: Clock;
-  /** Uniform in 0 … bound-1; cryptographic (randomInt of node:crypto). */
+  /** Returns a cryptographically secure integer in [0, bound), like `crypto.randomInt`. */
   readonly randomBelow: (bound: number) => number;
 }
 
-/** bcrypt keeps a processor busy, so the passwords in work and in waiting are few; more are 'too-many-requests'. */
+/**
+ * Limits running and queued bcrypt operations, which are CPU-bound. Further requests fail with
+ * 'too-many-requests'.
+ */
 const passwordsPendingMax = 64;
-/** A login is checked again when users or roles changed meanwhile; this often in a row is a storm of changes. */
+/** Limits how often a login is retried because users or roles changed during the password check. */
 const loginTriesMax = 10;
 
 export class MemberAuth implements AuthAdmin {
@@ -77,7 +80,7 @@ export class MemberAuth implements AuthAdmin {
     let user = this.#parts.auth().userOfToken(token);
     const index = tokenIndex(token);
     if (user === undefined && index !== undefined && index > this.#parts.appliedIndex()) {
-      // Given out by a member that is ahead of this one.
+      // The token may have been issued by a member that is ahead of this one.
       await this.#parts.confirmRead();
       user = this.#parts.auth().userOfToken(token);
     }
@@ -94,7 +97,7 @@ export class MemberAuth implements AuthAdmin {
     caller?: Caller,
   ): Promise<Revision> {
     if (name === '') throw new StoreError('user-empty');
-    // Before the work on the password, not only at apply.
+    // Check before the expensive password hash, in addition to the check at apply time.
     (await this.#read()).checkAdmin(caller);
     const hashed = await this.#hash(password, hashedPassword);
     return this.#change(
@@ -121,7 +124,7 @@ export class MemberAuth implements AuthAdmin {
     return this.#change({ action: 'delete-user', user: name }, caller);
   }
 
-  /** Without any password nobody can log in as the user any more. */
+  /** If neither password argument is set, the user can no longer log in with a password. */
   async changePassword(
     name: string,
     password: string | undefined,
@@ -193,7 +196,7 @@ export class MemberAuth implements AuthAdmin {
     return (await this.#parts.propose(command)).revision;
   }
 
-  /** The auth revision at which the password was right. */
+  /** Verifies the password and returns the auth revision at which it was valid. */
   async #checkPassword(name: string, password: string): Promise<number> {
     const auth = this.#parts.auth();
     if (!auth.isEnabled) throw new StoreError('auth-not-enabled');
@@ -206,11 +209,11 @@ export class MemberAuth implements AuthAdmin {
     return revision;
   }
 
-  /** Undefined: users or roles have changed since the password was checked. */
+  /** Returns undefined if users or roles have changed since the password was verified. */
   async #tokenFor(user: string, authRevision: number): Promise<string | undefined> {
     const { tokens, clock, randomBelow } = this.#parts;
     if (tokens.type === 'jwt') {
-      // What has changed here is seen; the rest makes the token an old one at its first use.
+      // This detects changes applied locally. Any others make the token stale on first use.
       if (this.#parts.auth().revision !== authRevision) return undefined;
       return signToken(tokens, clock, user, authRevision);
     }
@@ -224,7 +227,10 @@ export class MemberAuth implements AuthAdmin {
     }
   }
 
-  /** Undefined: no password. `hashedPassword` is base64 of a bcrypt hash; a clear text goes first. */
+  /**
+   * Returns the bcrypt hash to store, or undefined if there is no password. `hashedPassword` is a
+   * base64-encoded bcrypt hash. A plaintext password takes precedence over it.
+   */
   async #hash(
     password: string | undefined,
     hashedPassword: string | undefined,
@@ -238,7 +244,7 @@ export class MemberAuth implements AuthAdmin {
     return hashed;
   }
 
-  /** One at a time: two would take twice as long each. */
+  /** Runs bcrypt operations one at a time, because two at once would each take twice as long. */
   async #inTurn<T>(work: () => Promise<T>): Promise<T> {
     if (this.#passwordsPending >= passwordsPendingMax) throw new StoreError('too-many-requests');
     this.#passwordsPending++;

@@ -1,5 +1,6 @@
-// AuthStore: who may use the store, as replicated state. Changes come through the log and are alike on every member;
-// the checks ask the state as it stands. What an operation on keys or leases needs: access.ts.
+// The replicated authentication and authorization state. Changes arrive through the Raft log and
+// have the same result on every member. See permission-checks.ts for the permissions that each key
+// or lease operation requires.
 import { StoreError } from '../errors.js';
 import type { KeyRange } from '../kv.js';
 import type { Caller, KeyPermission } from '../node.js';
@@ -12,7 +13,7 @@ import { isAllowed, mergePermissions, type Access, type MergedPermissions } from
 import type { UserRow } from './rows.js';
 import type { SimpleTokens } from './simple-tokens.js';
 
-/** What etcd tells about the role root, whatever its row says. */
+/** The permission that etcd reports for the root role, regardless of what is stored. */
 const rootPermission: KeyPermission = {
   type: 'readwrite',
   key: new Uint8Array(0),
@@ -22,7 +23,7 @@ const rootPermission: KeyPermission = {
 export class AuthStore {
   readonly #accounts: Accounts;
   readonly #tokens: SimpleTokens;
-  /** By user; emptied at every change. */
+  /** Caches merged permissions by user name. It is cleared on every change. */
   readonly #merged = new Map<string, MergedPermissions>();
 
   constructor(tables: Tables, buffer: WriteBuffer, tokens: SimpleTokens) {
@@ -34,7 +35,7 @@ export class AuthStore {
     return this.#accounts.isEnabled;
   }
 
-  /** Starts at 1; +1 with each change but enabling. */
+  /** The auth revision. It starts at 1 and increases with every change except `enable`. */
   get revision(): number {
     return this.#accounts.revision;
   }
@@ -51,18 +52,21 @@ export class AuthStore {
     return this.#accounts.roleNames();
   }
 
-  /** Error: 'role-not-found', also for root while it has no row. */
+  /** @throws StoreError 'role-not-found', also for the root role if it was never created. */
   rolePermissions(role: string): readonly KeyPermission[] {
     const permissions = this.#accounts.knownRole(role);
     return role === rootName ? [rootPermission] : permissions;
   }
 
-  /** The user of a simple token; its time starts again. */
+  /** Returns the user of a simple token and resets the token's TTL. */
   userOfToken(token: string): string | undefined {
     return this.#tokens.userOf(token);
   }
 
-  /** Errors: 'user-empty', 'user-not-found', 'permission-denied'. An old revision is let pass, as by etcd. */
+  /**
+   * Requires the root role. As in etcd, a stale auth revision is accepted.
+   * @throws StoreError 'user-empty', 'user-not-found' or 'permission-denied'.
+   */
   checkAdmin(caller: Caller | undefined): void {
     if (caller === undefined || !this.isEnabled) return;
     if (caller.user === '') throw new StoreError('user-empty');
@@ -70,12 +74,15 @@ export class AuthStore {
       throw new StoreError('permission-denied');
   }
 
-  /** Any user. Errors: 'user-empty', 'auth-old-revision', 'permission-denied'. */
+  /**
+   * Requires any authenticated user.
+   * @throws StoreError 'user-empty', 'auth-old-revision' or 'permission-denied'.
+   */
   checkLogin(caller: Caller | undefined): void {
     this.#loginOf(caller);
   }
 
-  /** Errors: those of checkLogin. */
+  /** Requires permission on the whole range. Throws the same errors as `checkLogin`. */
   checkAccess(caller: Caller | undefined, access: Access, range: KeyRange): void {
     const user = this.#loginOf(caller);
     if (user === undefined || hasRootRole(user)) return;
@@ -83,7 +90,11 @@ export class AuthStore {
       throw new StoreError('permission-denied');
   }
 
-  /** `index` is the log entry's, for the token of a login. Throws StoreError. */
+  /**
+   * Applies a committed auth change.
+   * @param index the index of the log entry, which becomes part of a simple token.
+   * @throws StoreError if the change is rejected.
+   */
   apply(change: AuthChange, caller: Caller | undefined, index: number): AuthResult {
     if (change.action === 'authenticate') {
       return { type: 'auth', token: this.#login(change, index) };
@@ -109,7 +120,7 @@ export class AuthStore {
       this.#tokens.dropUser(change.user);
   }
 
-  /** Undefined: nothing is to be checked. */
+  /** Returns the caller's user, or undefined if the caller is trusted or auth is disabled. */
   #loginOf(caller: Caller | undefined): UserRow | undefined {
     if (caller === undefined || !this.isEnabled) return undefined;
     if (caller.user === '') throw new StoreError('user-empty');
@@ -123,7 +134,7 @@ export class AuthStore {
   #permissionsOf(user: UserRow): MergedPermissions {
     let merged = this.#merged.get(user.name);
     if (!merged) {
-      // A user can name a role that is gone, in rows of old etcds.
+      // In data from old etcd versions, a user can refer to a deleted role.
       merged = mergePermissions(user.roles.flatMap((role) => this.#accounts.role(role) ?? []));
       this.#merged.set(user.name, merged);
     }

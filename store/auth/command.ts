@@ -1,11 +1,11 @@
-// What the log carries for authentication: plain data, no clear-text password among it. Everything that needs chance
-// (the salt of a hash, the letters of a token) is in the command already, so that applying is alike on every member.
+// The auth commands stored in the Raft log. They never contain a plaintext password. All random
+// values (hash salts, token prefixes) are generated before proposing, so applying is deterministic.
 import type { Caller, KeyPermission } from '../node.js';
 
 export type AuthChange =
   | { readonly action: 'enable' }
   | { readonly action: 'disable' }
-  /** `password` is a bcrypt hash; absent: a user who cannot log in by password. */
+  /** `password` is a bcrypt hash. If it is absent, the user cannot log in with a password. */
   | { readonly action: 'add-user'; readonly user: string; readonly password?: Uint8Array }
   | { readonly action: 'delete-user'; readonly user: string }
   | { readonly action: 'change-password'; readonly user: string; readonly password: Uint8Array }
@@ -24,7 +24,7 @@ export type AuthChange =
       readonly key: Uint8Array;
       readonly end?: Uint8Array;
     }
-  /** The proposer has checked the password at `authRevision`; a later one refuses the login. */
+  /** The proposer verified the password at `authRevision`. The login fails if that is stale. */
   | {
       readonly action: 'authenticate';
       readonly user: string;
@@ -40,6 +40,6 @@ export interface AuthCommand {
 
 export interface AuthResult {
   readonly type: 'auth';
-  /** Of 'authenticate'. */
+  /** Set for the 'authenticate' action. */
   readonly token?: string;
 }

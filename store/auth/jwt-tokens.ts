@@ -1,12 +1,13 @@
-// JSON Web Tokens with etcd's claims: username, revision (the auth revision they were made at) and exp. They need no
-// shared state and outlive a restart; a change of users or roles makes them old ('auth-old-revision' at their next use).
+// Signs and verifies JWTs with etcd's claims: `username`, `revision` (the auth revision at issue
+// time) and `exp`. They need no shared state and survive a restart. After any change to users or
+// roles, using one fails with 'auth-old-revision'.
 import { jwtVerify, SignJWT } from 'jose';
 import type { Clock } from '../clock.js';
 import { StoreError } from '../errors.js';
 import type { Caller } from '../node.js';
 import type { JwtOption } from './token-option.js';
 
-/** Error: 'auth-failed' where there is no key to sign with. */
+/** @throws StoreError 'auth-failed' if no signing key is configured. */
 export async function signToken(
   option: JwtOption,
   clock: Clock,
@@ -20,7 +21,7 @@ export async function signToken(
     .sign(option.signKey);
 }
 
-/** Error: 'invalid-auth-token'. */
+/** @throws StoreError 'invalid-auth-token'. */
 export async function callerOfJwt(option: JwtOption, clock: Clock, token: string): Promise<Caller> {
   try {
     const { payload } = await jwtVerify(token, option.verifyKey, {
@@ -28,7 +29,7 @@ export async function callerOfJwt(option: JwtOption, clock: Clock, token: string
       currentDate: new Date(clock.now()),
     });
     const { username, revision } = payload;
-    // A revision of 0 would pass as a certificate's.
+    // Revision 0 is rejected because it identifies callers authenticated by client certificate.
     if (typeof username === 'string' && typeof revision === 'number' && revision > 0)
       return { user: username, authRevision: revision };
   } catch (error) {

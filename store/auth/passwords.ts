@@ -1,28 +1,30 @@
-// Passwords as bcrypt hashes, made before proposing so that the log never holds a clear text. The work is spread over
-// turns of the event loop (bcryptjs); a login at cost 10 takes some 50 ms of it.
+// Hashes and verifies passwords with bcrypt. bcryptjs yields to the event loop while it works. A
+// login at cost 10 takes about 50 ms of CPU time.
 import { compare, genSalt, hash } from 'bcryptjs';
 import { StoreError } from '../errors.js';
 
 export const bcryptCostDefault = 10;
 const costMin = 4;
 const costMax = 31;
-/** bcrypt reads no further: what came after would not count. */
+/** bcrypt ignores any bytes beyond this length. */
 const passwordBytesMax = 72;
 
-/** Throws RangeError unless 4…31. */
+/** @throws RangeError unless the cost is an integer from 4 to 31. */
 export function checkBcryptCost(cost: number): number {
   if (!Number.isInteger(cost) || cost < costMin || cost > costMax)
     throw new RangeError(`the bcrypt cost must be ${costMin} to ${costMax}`);
   return cost;
 }
 
-/** Error: 'password-too-long'. */
+/** @throws StoreError 'password-too-long'. */
 export async function hashPassword(password: string, cost: number): Promise<Uint8Array> {
   if (Buffer.byteLength(password) > passwordBytesMax) throw new StoreError('password-too-long');
   return Buffer.from(await hash(password, await genSalt(cost)));
 }
 
-/** False too for a hash that is none (a user whose password was taken away). */
+/**
+ * Also returns false if `hashed` is not a bcrypt hash, as for a user whose password was removed.
+ */
 export async function isPassword(password: string, hashed: Uint8Array): Promise<boolean> {
   const text = Buffer.from(hashed).toString('latin1');
   return isBcryptHash(hashed) && (await compare(password, text));

@@ -1,5 +1,5 @@
-// What the roles of one user allow together: for reading and for writing, key ranges that neither overlap nor touch,
-// so that a range is allowed exactly when one of them holds all of it.
+// Merges the permissions of a user's roles into sorted read and write ranges. The ranges neither
+// overlap nor touch, so a request is allowed exactly when a single range contains all of it.
 import type { KeyRange } from '../kv.js';
 import type { KeyPermission } from '../node.js';
 import { compareText, textRange, type TextRange } from '../state/tables/sorted-map.js';
@@ -15,14 +15,14 @@ export function mergePermissions(permissions: readonly KeyPermission[]): MergedP
   const rangesFor = (access: Access): readonly TextRange[] =>
     mergeRanges(
       permissions
-        // A key of no bytes (rows of old etcds have them) is no key: it allows nothing.
+        // Old etcd versions stored permissions with an empty key. They grant nothing.
         .filter(({ type, key }) => key.length > 0 && (type === access || type === 'readwrite'))
         .map(({ key, end }) => textRange(key, end)),
     );
   return { read: rangesFor('read'), write: rangesFor('write') };
 }
 
-/** An empty range (its end not after its key) is never allowed. */
+/** An empty range (one whose end is not after its key) is never allowed. */
 export function isAllowed(
   permissions: MergedPermissions,
   access: Access,

@@ -1,15 +1,16 @@
-// The rows of users and roles, byte for byte as etcd's generated Go code writes authpb.User and authpb.Role: fields in
-// order, zero values left out, an empty options message kept. Backups depend on these exact bytes.
+// Encodes and decodes authpb.User and authpb.Role exactly as etcd's generated Go code does: fields
+// in order, zero values omitted, and an empty options message retained. Backups depend on these
+// exact bytes.
 import assert from 'node:assert/strict';
 import type { KeyPermission } from '../node.js';
 
 export interface UserRow {
   readonly name: string;
-  /** A bcrypt hash; empty: no password fits. */
+  /** A bcrypt hash. If it is empty, no password matches. */
   readonly password: Uint8Array;
-  /** Sorted by their bytes. */
+  /** Sorted in byte order. */
   readonly roles: readonly string[];
-  /** Absent in rows of etcd before 3.4. */
+  /** Absent in data written by etcd before 3.4. */
   readonly options?: { readonly noPassword: boolean };
 }
 
@@ -99,7 +100,7 @@ function decodePermission(bytes: Uint8Array): KeyPermission {
   return { type, key, ...(end && { end }) };
 }
 
-/** Left out when empty. */
+/** Encodes a length-delimited field, or nothing if it is empty. */
 function field(tag: number, bytes: Uint8Array): Uint8Array {
   return bytes.length === 0 ? bytes : lengthDelimited(tag, bytes);
 }
@@ -112,7 +113,7 @@ function lengthDelimited(tag: number, bytes: Uint8Array): Uint8Array {
   return Buffer.concat([Uint8Array.from(head), bytes]);
 }
 
-/** All numbers in these rows are below 2^31. */
+/** Calls `visit` for each protobuf field. All integers in these messages are below 2^31. */
 function readFields(bytes: Uint8Array, visit: (tag: number, value: number | Uint8Array) => void) {
   let at = 0;
   const varint = (): number => {

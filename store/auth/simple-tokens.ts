@@ -1,13 +1,13 @@
-// Simple tokens: 16 letters, a dot and the log index of the login. Every member learns a token by applying that entry,
-// each lets it expire by its own clock, and a restart forgets them all: nothing here is replicated state, and no
-// result of applying may depend on it.
+// etcd's simple tokens: 16 letters, a dot and the log index of the login. Every member learns a
+// token by applying that entry and expires it by its own clock, and a restart discards all tokens.
+// Tokens are therefore not replicated state, and no apply result may depend on them.
 import type { Clock } from '../clock.js';
 
-/** etcd --auth-token-ttl. */
+/** The default of etcd's --auth-token-ttl. */
 export const simpleTokenTtlMsDefault = 300_000;
 const tokenLettersLength = 16;
 const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
-/** The one used least lately goes first; its owner logs in again. */
+/** Beyond this limit, the least recently used token is evicted and its user must log in again. */
 const tokensMax = 100_000;
 
 interface Session {
@@ -18,7 +18,7 @@ interface Session {
 export class SimpleTokens {
   readonly #clock: Clock;
   readonly #ttlMs: number;
-  /** Least lately used first: a use moves a token to the end, and all live equally long. */
+  /** In LRU order, which is also expiry order because all tokens have the same TTL. */
   readonly #sessions = new Map<string, Session>();
 
   constructor(clock: Clock, ttlMs: number) {
@@ -44,7 +44,7 @@ export class SimpleTokens {
     return token;
   }
 
-  /** The token's user; its time starts again. Undefined: unknown or over. */
+  /** Returns the token's user and resets its TTL, or undefined if it is unknown or expired. */
   userOf(token: string): string | undefined {
     const session = this.#sessions.get(token);
     if (session === undefined) return undefined;
@@ -75,14 +75,14 @@ export class SimpleTokens {
   }
 }
 
-/** `randomBelow` must be cryptographic: the letters are the secret. */
+/** `randomBelow` must be cryptographically secure, because the letters are the token's secret. */
 export function drawTokenLetters(randomBelow: (bound: number) => number): string {
   let text = '';
   for (let i = 0; i < tokenLettersLength; i++) text += letters.charAt(randomBelow(letters.length));
   return text;
 }
 
-/** The log index in a simple token; undefined: not the form of one. */
+/** Returns the log index in a simple token, or undefined if the token is malformed. */
 export function tokenIndex(token: string): number | undefined {
   const match = /^[^.]+\.(\d{1,15})$/.exec(token);
   return match ? Number(match[1]) : undefined;

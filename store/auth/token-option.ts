@@ -1,11 +1,12 @@
-// The flag --auth-token, in etcd's form: `simple`, or `jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m`.
+// Parses --auth-token in etcd's format: `simple`, or
+// `jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m`.
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
 export interface JwtOption {
   readonly type: 'jwt';
   readonly algorithm: string;
-  /** Absent: this member can check tokens but not give them out. */
+  /** If absent, this member can verify tokens but cannot issue them. */
   readonly signKey?: KeyObject;
   readonly verifyKey: KeyObject;
   readonly ttlMs: number;
@@ -31,7 +32,10 @@ const keyTypes: Readonly<Record<string, string>> = {
 };
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
-/** Throws Error that says what is wrong; files are read at once. */
+/**
+ * Parses the flag value and reads the key files synchronously.
+ * @throws Error if the value or the keys are invalid.
+ */
 export function parseTokenOption(text: string): TokenOption {
   const [type, ...pairs] = text.split(',');
   if (type !== 'simple' && type !== 'jwt') throw wrong(`unknown kind of token: ${type ?? ''}`);
@@ -43,7 +47,7 @@ export function parseTokenOption(text: string): TokenOption {
     if (values.has(name)) throw wrong(`${name} is given twice`);
     values.set(name, value);
   }
-  // etcd lets simple pass with whatever follows.
+  // etcd ignores any settings that follow `simple`.
   return type === 'simple' ? { type } : parseJwt(values);
 }
 
@@ -76,17 +80,17 @@ function readKeys(
   const verifyKey = given ?? own;
   if (!verifyKey) throw wrong('pub-key and priv-key are missing');
   if (given && own && !given.equals(own)) throw wrong('pub-key and priv-key do not match');
-  if (verifyKey.asymmetricKeyType !== keyType) throw wrong('the keys do not fit the sign-method');
+  if (verifyKey.asymmetricKeyType !== keyType) throw wrong('the keys do not match the sign-method');
   return { ...(signKey && { signKey }), verifyKey };
 }
 
-/** Go's form of a span: 5m, 1h30m, 500ms. */
+/** Parses a Go duration, such as 5m, 1h30m or 500ms, into milliseconds. */
 function parseSpan(text: string): number {
-  if (!/^(\d+(ms|s|m|h))+$/.test(text)) throw wrong(`ttl ${text} is no span of time`);
+  if (!/^(\d+(ms|s|m|h))+$/.test(text)) throw wrong(`ttl ${text} is not a valid duration`);
   let spanMs = 0;
   for (const [, number, unit] of text.matchAll(/(\d+)(ms|s|m|h)/g))
     spanMs += Number(number) * (unitMs[unit ?? ''] ?? 0);
-  if (spanMs <= 0) throw wrong(`ttl ${text} is no span of time`);
+  if (spanMs <= 0) throw wrong(`ttl ${text} is not a valid duration`);
   return spanMs;
 }
 

@@ -1,16 +1,17 @@
-// bbolt's file format, as far as a backup needs it: little-endian pages of one size, the first two of them heads ("metas"),
-// the rest B+ trees of rows ("buckets"), whose roots are rows of a tree of buckets. Facts: the file format of bbolt 1.3 and 1.4.
+// The parts of the bbolt 1.3 and 1.4 file format that backups need. A file consists of fixed-size
+// little-endian pages. The first two are meta pages. The rest form one B+ tree per bucket, and the
+// root bucket points to the root of each tree.
 import { Buffer } from 'node:buffer';
 
 export const pageBytesDefault = 4096;
 export const pageHeaderBytes = 16;
-/** Of branch and leaf pages alike. */
+/** The size of both a branch element and a leaf element. */
 export const elementBytes = 16;
 export const bucketHeaderBytes = 16;
 export const keyBytesMax = 32_768;
 
 export const pageFlag = { branch: 1, leaf: 2, meta: 4, freelist: 0x10 } as const;
-/** Flag of a leaf element whose value is a bucket. */
+/** Marks a leaf element whose value is a bucket. */
 export const bucketFlag = 1;
 
 const magic = 0xed0cdaed;
@@ -23,7 +24,7 @@ export interface Meta {
   readonly pageBytes: number;
   readonly rootPage: number;
   readonly freelistPage: number;
-  /** Pages the file has. */
+  /** The number of pages in the file. */
   readonly pageCount: number;
   readonly transaction: number;
 }
@@ -32,7 +33,7 @@ export interface PageHeader {
   readonly id: number;
   readonly flags: number;
   readonly count: number;
-  /** Further pages that belong to this one. */
+  /** The number of overflow pages that follow this page. */
   readonly overflow: number;
 }
 
@@ -52,16 +53,19 @@ export function writePageHeader(page: Buffer, header: PageHeader): void {
   page.writeUInt32LE(header.overflow, 12);
 }
 
-/** `page` has at least metaPageBytes. A text says what is wrong with it. */
+/**
+ * Parses a meta page of at least `metaPageBytes` bytes.
+ * @returns the meta data, or an error message if the page is invalid.
+ */
 export function readMeta(page: Buffer): Meta | string {
-  if (page.readUInt32LE(16) !== magic) return 'it does not begin as a bbolt file does';
+  if (page.readUInt32LE(16) !== magic) return 'invalid bbolt magic number';
   if (page.readUInt32LE(20) !== version)
-    return `version ${page.readUInt32LE(20)} of the format is not known`;
+    return `unsupported bbolt version ${page.readUInt32LE(20)}`;
   if (page.readBigUInt64LE(checkedTo) !== fnv1a64(page.subarray(checkedFrom, checkedTo)))
-    return 'the checksum of the head is wrong';
+    return 'meta page checksum mismatch';
   const pageBytes = page.readUInt32LE(24);
   if (pageBytes < 512 || pageBytes > 1 << 24 || (pageBytes & (pageBytes - 1)) !== 0)
-    return `a page size of ${pageBytes} bytes is not possible`;
+    return `invalid page size ${pageBytes}`;
   return {
     pageBytes,
     rootPage: readNumber(page, 32),
@@ -71,7 +75,7 @@ export function readMeta(page: Buffer): Meta | string {
   };
 }
 
-/** The whole page. @param id 0 or 1 */
+/** Encodes a complete meta page. `id` is 0 or 1. */
 export function encodeMetaPage(id: number, meta: Meta): Buffer {
   const page = Buffer.alloc(meta.pageBytes);
   writePageHeader(page, { id, flags: pageFlag.meta, count: 0, overflow: 0 });
@@ -86,7 +90,7 @@ export function encodeMetaPage(id: number, meta: Meta): Buffer {
   return page;
 }
 
-/** Beyond 2^53 it loses digits, but stays too big for anything it could mean. */
+/** Values above 2^53 lose precision, but remain too large to pass any bounds check. */
 export function readNumber(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 0x1_0000_0000;
 }

@@ -1,6 +1,6 @@
-// Reads a bbolt file row by row, in order, trusting nothing: every number is checked against the file before it is used,
-// no page is read twice, and a row out of order ends the reading with an error. Memory: one page a level of the tree, and
-// one bit a page of the file.
+// Reads an untrusted bbolt file in key order. Every offset and length is bounds-checked, no page is
+// visited twice, and keys that are out of order are an error. Memory use is one page per tree level
+// plus one bit per page of the file.
 import type { TableRow } from '../state/tables/tables.js';
 import {
   bucketFlag,
@@ -21,19 +21,22 @@ import { BackupDamaged } from './damage.js';
 
 export interface BboltFile {
   readonly meta: Meta;
-  /** In byte order. */
+  /** Sorted in byte order. */
   readonly bucketNames: readonly string[];
-  /** Keys ascending; buckets inside it are refused, etcd has none. Undefined: no such bucket. Read each bucket once. */
+  /**
+   * Iterates over a bucket in key order, or returns undefined if it does not exist. Each bucket can
+   * be read only once. Nested buckets are rejected, because etcd has none.
+   */
   rows(bucket: string): Iterable<TableRow> | undefined;
 }
 
 interface Page extends PageHeader {
   readonly bytes: Buffer;
-  /** Where it stands in the file. */
+  /** The page's byte offset in the file. */
   readonly offset: number;
 }
 
-/** Keys of a subtree: low <= key < high. */
+/** The key range of a subtree: low <= key < high. */
 interface Bounds {
   readonly low: Uint8Array | undefined;
   readonly high: Uint8Array | undefined;
@@ -49,14 +52,18 @@ interface Element {
 const noBounds: Bounds = { low: undefined, high: undefined };
 const bucketsMax = 1_000;
 
-/** Error: BackupDamaged, here and while rows are read. */
+/** @throws BackupDamagedError, both here and later during iteration. */
 export function openBbolt(source: ByteSource): BboltFile {
   const meta = newestMeta(source);
   const pages = new Pages(source, meta);
   const buckets = new Map<string, Element>();
   for (const element of elementsOf(pages, pages.take(meta.rootPage, source.path), noBounds)) {
     if (!element.isBucket)
-      throw new BackupDamaged(source.path, 'a row outside of all buckets', element.offset);
+      throw new BackupDamaged(
+        source.path,
+        'the root bucket contains a key that is not a bucket',
+        element.offset,
+      );
     if (buckets.size === bucketsMax)
       throw new BackupDamaged(source.path, `it has more than ${bucketsMax} buckets`);
     buckets.set(element.key.toString('latin1'), element);
@@ -85,15 +92,15 @@ function* rowsOf(pages: Pages, bucket: Element): Generator<TableRow> {
   }
 }
 
-/** A small bucket's only page stands in the row itself. */
+/** Parses an inline bucket, whose only page is stored in the value of its parent's element. */
 function inlinePage(pages: Pages, bytes: Buffer, offset: number): Page {
-  if (bytes.length < pageHeaderBytes) throw pages.damage('an inline page is cut short', offset);
+  if (bytes.length < pageHeaderBytes) throw pages.damage('an inline page is truncated', offset);
   const page = { ...readPageHeader(bytes), bytes, offset };
-  if (page.flags !== pageFlag.leaf) throw pages.damage('an inline page is no leaf', offset);
+  if (page.flags !== pageFlag.leaf) throw pages.damage('an inline page is not a leaf', offset);
   return page;
 }
 
-/** All rows of the tree under `page`, in order. */
+/** Yields all leaf elements of the subtree rooted at `page`, in key order. */
 function* elementsOf(pages: Pages, page: Page, bounds: Bounds): Generator<Element> {
   if (page.flags === pageFlag.leaf) {
     yield* leafElements(pages, page, bounds);
@@ -135,9 +142,9 @@ function* leafElements(pages: Pages, page: Page, bounds: Bounds): Generator<Elem
     const value = sliceOf(pages, page, { start: position + keyLength, length: valueLength });
     checkOrder(pages, page, key, { low, high: bounds.high });
     if (!isFirst && low && key.equals(low))
-      throw pages.damage(`a key stands twice in page ${page.id}`, page.offset + start);
+      throw pages.damage(`duplicate key in page ${page.id}`, page.offset + start);
     if (flags > bucketFlag)
-      throw pages.damage(`unknown flags of a row in page ${page.id}`, page.offset + start);
+      throw pages.damage(`unknown element flags in page ${page.id}`, page.offset + start);
     low = key;
     isFirst = false;
     yield { offset: page.offset + start, key, value, isBucket: flags === bucketFlag };
@@ -146,12 +153,12 @@ function* leafElements(pages: Pages, page: Page, bounds: Bounds): Generator<Elem
 
 function checkElements(pages: Pages, page: Page): void {
   if (pageHeaderBytes + page.count * elementBytes > page.bytes.length)
-    throw pages.damage(`page ${page.id} cannot have ${page.count} rows`, page.offset);
+    throw pages.damage(`page ${page.id} cannot have ${page.count} elements`, page.offset);
 }
 
 function sliceOf(pages: Pages, page: Page, at: { start: number; length: number }): Buffer {
   if (at.start + at.length > page.bytes.length)
-    throw pages.damage(`a row reaches beyond page ${page.id}`, page.offset);
+    throw pages.damage(`an element extends beyond page ${page.id}`, page.offset);
   return page.bytes.subarray(at.start, at.start + at.length);
 }
 
@@ -165,7 +172,7 @@ function checkOrder(pages: Pages, page: Page, key: Buffer, { low, high }: Bounds
 class Pages {
   readonly #source: ByteSource;
   readonly #meta: Meta;
-  /** A bit a page. */
+  /** A bitmap with one bit per page. */
   readonly #taken: Uint8Array;
 
   constructor(source: ByteSource, meta: Meta) {
@@ -174,16 +181,19 @@ class Pages {
     this.#taken = new Uint8Array(Math.ceil(meta.pageCount / 8));
   }
 
-  /** Reads a page with its overflow, once. @param from who points to it, for errors */
+  /**
+   * Reads a page and its overflow pages. Reading a page twice is an error.
+   * @param referrer describes what points to the page, for error messages.
+   */
   take(id: number, from: string): Page {
     const { pageBytes, pageCount } = this.#meta;
     if (id < 2 || id >= pageCount)
       throw this.damage(`${from} points to page ${id} of ${pageCount}`);
     const offset = id * pageBytes;
     const header = readPageHeader(this.#source.read(offset, pageHeaderBytes));
-    if (header.id !== id) throw this.damage(`page ${id} says it is page ${header.id}`, offset);
+    if (header.id !== id) throw this.damage(`page ${id} has page ID ${header.id}`, offset);
     if (id + header.overflow >= pageCount)
-      throw this.damage(`page ${id} reaches beyond the last page`, offset);
+      throw this.damage(`page ${id} extends beyond the last page`, offset);
     for (let each = id; each <= id + header.overflow; each++) this.#mark(each, offset);
     const bytes = this.#source.read(offset, (1 + header.overflow) * pageBytes);
     return { ...header, bytes, offset };
@@ -201,7 +211,7 @@ class Pages {
   }
 }
 
-/** The later of the two heads that is whole. */
+/** Returns the valid meta page with the highest transaction ID. */
 function newestMeta(source: ByteSource): Meta {
   if (source.sizeBytes < 2 * 512)
     throw new BackupDamaged(source.path, `${source.sizeBytes} bytes are too few for a bbolt file`);
@@ -210,18 +220,22 @@ function newestMeta(source: ByteSource): Meta {
   const whole = [first, second].filter((meta) => typeof meta === 'object');
   const [newest] = whole.sort((a, b) => b.transaction - a.transaction);
   if (newest === undefined)
-    throw new BackupDamaged(source.path, typeof first === 'string' ? first : 'no head', 0);
+    throw new BackupDamaged(
+      source.path,
+      typeof first === 'string' ? first : 'no valid meta page',
+      0,
+    );
   const { pageBytes, pageCount } = newest;
   if (pageCount * pageBytes > source.sizeBytes) {
     throw new BackupDamaged(
       source.path,
-      `it has ${source.sizeBytes} bytes where ${pageCount * pageBytes} belong`,
+      `it has ${source.sizeBytes} bytes, expected ${pageCount * pageBytes}`,
     );
   }
   return newest;
 }
 
-/** Where the first head is broken, its page size is not known: all possible places are looked at. */
+/** If the first meta page is corrupt, the page size is unknown, so every possible size is tried. */
 function secondMeta(source: ByteSource, pageBytes: number | undefined): Meta | undefined {
   for (let size = pageBytes ?? 512; size <= (pageBytes ?? 1 << 24); size *= 2) {
     if (size + metaPageBytes > source.sizeBytes) return undefined;

@@ -1,8 +1,9 @@
-// Writes a bbolt file front to back from rows in order, in memory of a few pages: every tree is filled from the left, a
-// page goes out when it is full, and its parent after it. The heads stand in front and need the end's numbers, so the
-// rows are gone through twice: planFile() only counts, encodeFile() gives the bytes.
+// Writes a bbolt file sequentially from sorted entries, holding only a few pages in memory. Each
+// tree is filled from the left, and a page is emitted when it is full, before its parent. The meta
+// pages come first but depend on the totals, so there are two passes: planFile() counts pages and
+// encodeFile() produces the bytes.
 //
-//   head | head | empty list of free pages | leaves and branches of bucket after bucket | leaf of all buckets
+//   meta | meta | empty freelist | leaves and branches of each bucket | root bucket
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
@@ -21,7 +22,7 @@ import {
 
 export interface BucketRows {
   readonly name: string;
-  /** Ascending by key; the same at every iteration. */
+  /** Must yield the same entries, in ascending key order, on every call. */
   readonly rows: () => Iterable<TableRow>;
 }
 
@@ -35,7 +36,7 @@ type Entry =
   | { readonly key: Uint8Array; readonly value: Uint8Array; readonly isBucket: boolean }
   | { readonly key: Uint8Array; readonly child: number };
 
-/** A branch or a leaf, `span` pages long. */
+/** A branch or leaf that occupies `span` consecutive pages. */
 interface Page {
   readonly id: number;
   readonly isLeaf: boolean;
@@ -45,10 +46,13 @@ interface Page {
 
 const freelistPage = 2;
 const firstPage = 3;
-/** Between two of them the event loop gets its turn. A row of a megabyte is one page of as many bytes. */
+/**
+ * The writer yields to the event loop after this many bytes. It counts bytes because a large value
+ * occupies a single page of the same size.
+ */
 const bytesPerStep = 2 ** 20;
 
-/** First pass: how long the file will be. `buckets` ascending by name. */
+/** First pass: computes the file's layout and size. `buckets` must be sorted by name. */
 export async function planFile(
   buckets: readonly BucketRows[],
   pageBytes = pageBytesDefault,
@@ -62,12 +66,12 @@ export async function planFile(
     stepBytes = 0;
     await new Promise(setImmediate);
   }
-  assert(last, 'the last page is that of the buckets');
+  assert(last, 'the last page is the root bucket');
   const pageCount = last.id + last.span;
   return { pageCount, rootPage: last.id, sizeBytes: pageCount * pageBytes };
 }
 
-/** Second pass, over the same rows: the file, in chunks of about a megabyte. */
+/** Second pass over the same entries: yields the file in chunks of about 1 MiB. */
 export async function* encodeFile(
   buckets: readonly BucketRows[],
   plan: FilePlan,
@@ -78,7 +82,7 @@ export async function* encodeFile(
     encodeMetaPage(id, { pageBytes, rootPage, freelistPage, pageCount, transaction });
   const free = Buffer.alloc(pageBytes);
   writePageHeader(free, { id: freelistPage, flags: pageFlag.freelist, count: 0, overflow: 0 });
-  // The next transaction will have an odd number and overwrite page 1, the older of the two.
+  // The next transaction has an odd ID and overwrites page 1, so that must be the older meta page.
   let chunk: Buffer[] = [head(0, 2), head(1, 1), free];
   let chunkBytes = 0;
   let last: Page | undefined;
@@ -92,12 +96,17 @@ export async function* encodeFile(
     chunkBytes = 0;
     await new Promise(setImmediate);
   }
-  assert(last?.id === rootPage && last.id + last.span === pageCount, 'both passes saw the same');
+  assert(
+    last?.id === rootPage && last.id + last.span === pageCount,
+    'both passes produce the same layout',
+  );
   yield Buffer.concat(chunk);
   return undefined;
 }
 
-/** Every page behind the list of free pages, by id; the last one is the leaf of all buckets. */
+/**
+ * Yields every page after the freelist in ID order. The last one is the root of the root bucket.
+ */
 function* pagesOf(buckets: readonly BucketRows[], pageBytes: number): Generator<Page, undefined> {
   let next = firstPage;
   const numbered = function* (
@@ -129,7 +138,10 @@ interface Level {
   bytes: number;
 }
 
-/** Yields pages, children before parents; is told each one's id; returns the root's. */
+/**
+ * Yields a tree's pages, children before parents, and returns the root's ID. The caller passes each
+ * page's assigned ID back through `next()`.
+ */
 function* treeOf(leaf: Iterable<Entry>, pageBytes: number): Generator<Unnumbered, number, number> {
   const levels: Level[] = [newLevel()];
   for (const entry of leaf) yield* add(levels, 0, entry, pageBytes);

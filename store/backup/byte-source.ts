@@ -1,12 +1,15 @@
-// ByteSource: a file (or bytes in memory) that is read at any offset.
+// Random access to a file or an in-memory buffer.
 import fs from 'node:fs';
 import { BackupDamaged } from './damage.js';
 
 export interface ByteSource {
-  /** Shown in errors. */
+  /** Used in error messages. */
   readonly path: string;
   readonly sizeBytes: number;
-  /** Exactly `length` bytes. Error: BackupDamaged when they are not there. */
+  /**
+   * Reads exactly `length` bytes.
+   * @throws BackupDamagedError if the range extends beyond the end.
+   */
   read(offset: number, length: number): Buffer;
   close(): void;
 }
@@ -27,7 +30,7 @@ export function openFile(path: string): ByteSource {
       const bytes = Buffer.allocUnsafeSlow(length);
       for (let filled = 0; filled < length;) {
         const count = fs.readSync(file, bytes, filled, length - filled, offset + filled);
-        if (count === 0) throw new BackupDamaged(path, 'it ends here', offset + filled);
+        if (count === 0) throw new BackupDamaged(path, 'unexpected end of file', offset + filled);
         filled += count;
       }
       return bytes;
@@ -51,7 +54,7 @@ export function sourceOf(bytes: Uint8Array, path = 'backup'): ByteSource {
   };
 }
 
-/** The first `sizeBytes` of another. */
+/** Returns a view of the first `sizeBytes` bytes of `source`. */
 export function headOf(source: ByteSource, sizeBytes: number): ByteSource {
   return {
     path: source.path,
@@ -68,5 +71,5 @@ export function headOf(source: ByteSource, sizeBytes: number): ByteSource {
 
 function checkRange(path: string, sizeBytes: number, offset: number, length: number): void {
   if (offset < 0 || length < 0 || offset + length > sizeBytes)
-    throw new BackupDamaged(path, `${length} bytes belong here, but the file ends`, offset);
+    throw new BackupDamaged(path, `unexpected end of file while reading ${length} bytes`, offset);
 }

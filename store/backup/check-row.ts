@@ -1,5 +1,5 @@
-// Whether a row is what its bucket holds. A file without a digest can be whole as bbolt and still hold nonsense; it is
-// better refused now than found by the member that starts from it.
+// Validates a bucket entry during a restore. A file without a digest can be valid bbolt and still
+// contain garbage, which should be rejected before a member starts from it.
 import { decodeRole, decodeUser } from '../auth/rows.js';
 import { readCounter } from '../state/tables/counter.js';
 import { parseRowKey } from '../state/revision.js';
@@ -9,14 +9,14 @@ import { BackupDamaged } from './damage.js';
 import { readMemberRow } from './member-rows.js';
 import { metaKey } from './meta-rows.js';
 
-/** Error: BackupDamaged. */
+/** @throws BackupDamagedError if the entry cannot be decoded. */
 export function checkRow(path: string, table: TableName, row: TableRow): void {
   try {
     checks[table]?.(row);
   } catch (error) {
     const key = Buffer.from(row.key).toString('hex');
     const why = error instanceof Error ? error.message : String(error);
-    throw new BackupDamaged(path, `row ${key} of bucket ${table} is not one: ${why}`);
+    throw new BackupDamaged(path, `entry ${key} of bucket ${table} is invalid: ${why}`);
   }
 }
 
@@ -24,14 +24,14 @@ const checks: Partial<Record<TableName, (row: TableRow) => void>> = {
   key({ key, value }) {
     const { tombstone } = parseRowKey(key);
     const kv = decodeKeyValue(value);
-    // A row without any field is what --bump-revision leaves.
+    // --bump-revision writes an entry with an empty value.
     if (value.length > 0 && kv.key.length === 0) throw new Error('it has no key');
     if (!tombstone && value.length > 0 && kv.version === 0) throw new Error('it has no version');
   },
   lease({ key, value }) {
     const { id } = decodeLease(value);
     if (Buffer.from(key).readBigInt64BE(0) !== id || key.length !== 8)
-      throw new Error('its key is of another lease');
+      throw new Error('its key does not match the lease ID');
   },
   alarm: ({ key }) => void decodeAlarm(key),
   meta({ key, value }) {

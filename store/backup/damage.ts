@@ -1,16 +1,17 @@
-// What is wrong with a file that should be a backup, and where: the one error of everything that reads such files.
+// Errors thrown while reading, saving or restoring a snapshot file.
 
+/** The file is corrupt or truncated. */
 export class BackupDamaged extends Error {
   constructor(path: string, why: string, offset?: number) {
     super(`${path} is damaged${offset === undefined ? '' : ` at offset ${offset}`}: ${why}`);
-    this.name = 'BackupDamaged';
+    this.name = 'BackupDamagedError';
   }
 }
 
-/** The file is whole, but not what was asked for, or asked for in a way that cannot be done. */
+/** The operation cannot be performed with this file or these options, though nothing is corrupt. */
 export class BackupRefused extends Error {
   constructor(message: string) {
     super(message);
-    this.name = 'BackupRefused';
+    this.name = 'BackupRejectedError';
   }
 }

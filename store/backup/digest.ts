@@ -1,5 +1,6 @@
-// The SHA-256 a snapshot ends with. The database is whole pages, so a file whose length is 32 more than a multiple of 512
-// has one; the `db` file of a data folder has none.
+// Verifies the SHA-256 digest at the end of a snapshot file. A database consists of whole pages, so
+// a file has a digest if its size is 32 more than a multiple of 512. The `db` file of a data
+// directory has none.
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers';
 import { headOf, type ByteSource } from './byte-source.js';
@@ -13,16 +14,16 @@ export function hasDigest(source: ByteSource): boolean {
   return source.sizeBytes % pageBytesMin === digestBytes;
 }
 
-/** The database without the digest. */
+/** Returns the database without the trailing digest. */
 export function bodyOf(source: ByteSource): ByteSource {
   return hasDigest(source) ? headOf(source, source.sizeBytes - digestBytes) : source;
 }
 
-/** Errors: BackupRefused when there is no digest, BackupDamaged when it is another file's. */
+/** @throws BackupRejectedError if there is no digest, or BackupDamagedError on a mismatch. */
 export async function checkDigest(source: ByteSource): Promise<void> {
   if (!hasDigest(source)) {
     throw new BackupRefused(
-      `${source.path} has no SHA-256 at its end: if it is the db file of a data folder, and complete, use --skip-hash-check`,
+      `${source.path} has no SHA-256 at its end: if it is the db file of a data directory and is complete, use --skip-hash-check`,
     );
   }
   const hash = createHash('sha256');

@@ -1,5 +1,6 @@
-// Copies the rows of a bbolt file into a member's own tables, all but what belongs to the cluster it was made in: its
-// members and its place in their log. In batches: memory stays the same however large the file is.
+// Copies the buckets of a bbolt file into a member's backend, except for the original cluster's
+// membership and Raft log position. Entries are committed in batches, so memory use does not depend
+// on the file size.
 import { memberRow } from '../state/members.js';
 import { rowKey } from '../state/revision.js';
 import type { MemberInfo } from '../node.js';
@@ -18,26 +19,32 @@ import { membershipOf } from './member-rows.js';
 import { metaKey, revisionOf } from './meta-rows.js';
 
 export interface FillOptions {
-  /** Place of the log that the member goes on from. */
+  /** The index of the log entry that the imported state corresponds to. */
   readonly index: number;
   readonly term: number;
   readonly members: readonly MemberInfo[];
-  /** Kept from the file: 'members_removed'. Not for a new cluster, whose ids are new. */
+  /** Whether to copy 'members_removed'. It is false for a new cluster, which has new member IDs. */
   readonly keepsRemoved: boolean;
-  /** Added to the revision, and the sum marked as compacted, so that nothing that watches can miss the gap. 0 = not. */
+  /**
+   * Added to the revision, which is then marked as compacted so that no watcher can miss the gap.
+   * Zero disables this.
+   */
   readonly bumpRevision: number;
 }
 
 export interface Filled {
   readonly revision: number;
-  /** Buckets etcd 3.6 does not have; their rows were left out. */
+  /** Buckets that etcd 3.6 does not have. They were not imported. */
   readonly unknownBuckets: readonly string[];
 }
 
 const batchRowsMax = 10_000;
 const batchBytesMax = 8 << 20;
 
-/** `tables` are empty. Errors: BackupDamaged, or what the disk says. */
+/**
+ * Imports `file` into an empty backend.
+ * @throws BackupDamagedError or an I/O error.
+ */
 export async function fillTables(
   tables: Tables,
   file: BboltFile,
@@ -45,7 +52,7 @@ export async function fillTables(
   options: FillOptions,
 ): Promise<Filled> {
   if (!file.bucketNames.includes('key'))
-    throw new BackupDamaged(path, 'it has no bucket "key": it is not of an etcd');
+    throw new BackupDamaged(path, 'it has no bucket "key": it is not an etcd database');
   let revision = 1;
   let batch: TableWrite[] = [];
   let bytes = 0;
@@ -79,7 +86,10 @@ function isOfOldCluster(table: TableName, key: Uint8Array, options: FillOptions)
   return [index, term, confState].some((name) => name.compare(key) === 0);
 }
 
-/** etcd's way to jump: an empty row at the new revision, and all before it to be compacted at the start. */
+/**
+ * Bumps the revision as etcd does: writes an empty entry at the new revision and schedules a
+ * compaction up to it, which runs at startup.
+ */
 function bumpRows(revision: number): readonly TableWrite[] {
   const mark = rowKey(revision, 0);
   return [

@@ -1,4 +1,4 @@
-// Rows of the meta bucket by name, and what rows say about the revision reached.
+// The keys of etcd's `meta` bucket, and a helper that derives the store revision from entries.
 import { Buffer } from 'node:buffer';
 import { parseRowKey } from '../state/revision.js';
 import type { TableName, TableRow } from '../state/tables/tables.js';
@@ -13,10 +13,13 @@ export const metaKey = {
   finished: Buffer.from('finishedCompactRev'),
 } as const;
 
-/** The release whose buckets and rows these are. */
+/** The etcd release whose storage schema frontdesk uses. */
 export const storageVersion = '3.6.0';
 
-/** The store has reached it at least: a row of that revision, or a compaction, whose rows may be gone. 0: says nothing. */
+/**
+ * Returns a lower bound on the store revision, or 0 if the entry implies none. Compaction markers
+ * count, because the key entries of a compacted revision may have been removed.
+ */
 export function revisionOf(table: TableName, { key, value }: TableRow): number {
   if (table === 'key') return parseRowKey(key).main;
   const { scheduled, finished } = metaKey;

@@ -1,5 +1,4 @@
-// Makes a folder that is there wholly or not at all: filled under another name beside it, every folder in it made durable,
-// then renamed.
+// Creates a directory atomically: populates a temporary sibling, fsyncs it and renames it.
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { lockDataFolder } from '../data-folder.js';
@@ -7,8 +6,9 @@ import { syncPath } from '../sync-path.js';
 import { BackupRefused } from './damage.js';
 
 /**
- * @param fill is given the folder under its temporary name
- * Errors: BackupRefused when `folder` exists and has something in it; DataFolderError when it is being made by another process.
+ * @param populate receives the path of the temporary directory.
+ * @throws BackupRejectedError if `dir` exists and is not empty. Also throws if another process is
+ * creating it.
  */
 export async function makeWholeFolder<T>(
   folder: string,
@@ -39,21 +39,23 @@ export async function makeWholeFolder<T>(
 
 function requireNothing(folder: string): void {
   if (fs.existsSync(folder) && !isEmptyFolder(folder))
-    throw new BackupRefused(`${folder} exists and is not empty: a restore makes a new data folder`);
+    throw new BackupRefused(
+      `${folder} exists and is not empty: a restore creates a new data directory`,
+    );
 }
 
 function isEmptyFolder(path: string): boolean {
   return fs.statSync(path).isDirectory() && fs.readdirSync(path).length === 0;
 }
 
-/** What an earlier attempt left, all but the lock. */
+/** Removes everything that an earlier attempt left behind, except the lock. */
 function emptyFolder(folder: string): void {
   for (const name of fs.readdirSync(folder)) {
     if (!name.startsWith('lock')) fs.rmSync(join(folder, name), { recursive: true });
   }
 }
 
-/** Every file and folder under it, children first. */
+/** Fsyncs every file and directory under `path`, children first. */
 export function syncTree(path: string): void {
   if (fs.statSync(path).isDirectory()) {
     for (const name of fs.readdirSync(path)) syncTree(join(path, name));

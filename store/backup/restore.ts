@@ -1,6 +1,7 @@
-// Restore: a snapshot (of Frontdesk or of an etcd 3.4 to 3.6) becomes the data folder of a member of a new cluster. Every
-// member is restored from the same file with the same list of members; each then stands where a member stands that has
-// just been founded: its log begins behind index 1, which holds the data and the membership.
+// Restores a snapshot from frontdesk or etcd 3.4 to 3.6 into the data directory of a member of a
+// new cluster. Every member is restored from the same file with the same member list. The result
+// looks like a newly bootstrapped member: the state at index 1 holds the data and the membership,
+// and the log starts after it.
 import { join } from 'node:path';
 import type { MemberInfo } from '../node.js';
 import { clusterIdOf, memberIdOf } from '../consensus/identity.js';
@@ -19,18 +20,18 @@ import { makeWholeFolder } from './new-folder.js';
 
 export interface RestoreOptions {
   readonly file: string;
-  /** Must not exist, or be empty. */
+  /** Must be empty or not exist. */
   readonly dataDir: string;
-  /** Of this member; one of `initialCluster`. */
+  /** The name of this member, which must appear in `initialCluster`. */
   readonly name: string;
   readonly initialCluster: readonly {
     readonly name: string;
     readonly peerUrls: readonly string[];
   }[];
   readonly clusterToken: string;
-  /** For the db file of a data folder, which has no digest. */
+  /** Needed for the `db` file of a data directory, which has no digest. */
   readonly skipHashCheck: boolean;
-  /** See FillOptions. */
+  /** See `ImportBucketsOptions.bumpRevision`. */
   readonly bumpRevision: number;
 }
 
@@ -38,10 +39,13 @@ export interface Restored extends Filled, LogIdentity {
   readonly members: readonly MemberInfo[];
 }
 
-/** As if founded: index 1 holds the data and the members. */
+/** The log position of a newly bootstrapped member. */
 const founded = { index: 1, term: 1 } as const;
 
-/** Nothing is left behind when it fails. Errors: BackupRefused, BackupDamaged, DataFolderError, or what the disk says. */
+/**
+ * Restores a snapshot file. A failed restore leaves nothing behind.
+ * @throws BackupRejectedError, BackupDamagedError, a data directory lock error or an I/O error.
+ */
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
   const { file, dataDir, name, skipHashCheck, bumpRevision } = options;
   const members = membersOf(options);
@@ -72,7 +76,10 @@ export interface MemberFolder {
   readonly tables: FillOptions;
 }
 
-/** Fills snap/db and begins the log in wal/, durably but for the folders themselves. */
+/**
+ * Populates `snap/db` and initializes the WAL in `wal/`. The files are fsynced, but the caller must
+ * fsync the directories.
+ */
 export async function fillMemberFolder(
   folder: string,
   { source, identity, hardState, tables: options }: MemberFolder,

@@ -1,5 +1,6 @@
-// A snapshot as a file: the database and its SHA-256, as etcdctl saves them. Under its name there is a whole, durable file
-// or none: it grows beside it as `.part`.
+// Saves a snapshot in etcdctl's format: the database followed by its SHA-256. The file is written
+// with a `.part` suffix and then renamed, so the final path only ever holds a complete, durable
+// file.
 import { createHash } from 'node:crypto';
 import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -10,13 +11,13 @@ import { BackupDamaged } from './damage.js';
 import { checkDigest } from './digest.js';
 
 export interface Saved {
-  /** Of the file, with the digest. */
+  /** The file size, including the digest. */
   readonly sizeBytes: number;
 }
 
 export const partSuffix = '.part';
 
-/** Errors: BackupDamaged when the snapshot ends early, or what the disk says. */
+/** @throws BackupDamagedError if the snapshot is truncated, or an I/O error. */
 export async function saveSnapshot(path: string, snapshot: NodeSnapshot): Promise<Saved> {
   return writeWhole(path, async (write) => {
     const hash = createHash('sha256');
@@ -27,14 +28,15 @@ export async function saveSnapshot(path: string, snapshot: NodeSnapshot): Promis
       await write(chunk);
     }
     if (bytes !== snapshot.sizeBytes)
-      throw new BackupDamaged(path, `it has ${bytes} bytes where ${snapshot.sizeBytes} belong`);
+      throw new BackupDamaged(path, `it has ${bytes} bytes, expected ${snapshot.sizeBytes}`);
     await write(hash.digest());
   });
 }
 
 /**
- * @param chunks as a server streams them: the database, then its digest
- * Errors: BackupRefused or BackupDamaged when that is not what came, or what the disk says.
+ * @param chunks the stream that a server sends: the database, then its digest.
+ * @throws BackupRejectedError or BackupDamagedError if the digest is missing or wrong, or an I/O
+ * error.
  */
 export async function saveStream(path: string, chunks: AsyncIterable<Uint8Array>): Promise<Saved> {
   return writeWhole(path, async (write) => {
@@ -74,7 +76,7 @@ async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
     done += (await file.write(bytes, done, bytes.length - done)).bytesWritten;
 }
 
-/** What is on disk, not what was meant to be there. */
+/** Verifies the digest by reading the file back. */
 async function checkSaved(path: string): Promise<void> {
   const source = openFile(path);
   try {

@@ -1,4 +1,4 @@
-// What a schedule of snapshots tells on /metrics.
+// Prometheus metrics for scheduled snapshots.
 import { metric, type MetricFamily } from '../metrics.js';
 import type { ScheduleStatus } from './schedule.js';
 
@@ -9,7 +9,7 @@ export function scheduleMetrics(status: ScheduleStatus): readonly MetricFamily[]
   return [
     last(
       'success_timestamp_seconds',
-      'Unix time of the last scheduled snapshot that is whole; 0: none.',
+      'Unix time of the last successful scheduled snapshot, or 0 if none.',
       lastSuccessMs / 1000,
     ),
     last('revision', 'Revision of the last scheduled snapshot.', lastRevision),

@@ -1,5 +1,6 @@
-// Scheduled snapshots: every interval a file in a folder, named by time and revision; old ones go only when a new one is
-// whole. After a failure it is tried again sooner. A restart goes on from the newest file there.
+// Saves a snapshot to a directory at a fixed interval, named by time and revision. Old files are
+// deleted only after a new one is complete, and a failed attempt is retried within a minute. After
+// a restart, the schedule continues from the newest file in the directory.
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../clock.js';
@@ -10,7 +11,7 @@ import { partSuffix, saveSnapshot } from './save.js';
 export interface SnapshotSchedule {
   readonly intervalMs: number;
   readonly folder: string;
-  /** Files kept, at least 1. */
+  /** The number of files to keep, at least 1. */
   readonly retention: number;
 }
 
@@ -29,19 +30,19 @@ export interface SavedSnapshot {
 }
 
 export interface ScheduleStatus {
-  /** Milliseconds since the epoch; undefined: none since this process started, and none in the folder. */
+  /** Unix time in milliseconds. Undefined if there was no snapshot at startup and none since. */
   readonly lastSuccessMs: number | undefined;
   readonly lastRevision: number | undefined;
-  /** Of the last one of this process. */
+  /** The size of the last snapshot that this process saved. */
   readonly lastSizeBytes: number | undefined;
   readonly failures: number;
 }
 
 export interface ScheduledSnapshots {
   status(): ScheduleStatus;
-  /** Takes one now, or waits for the one that is being taken. Never rejects: failures are counted. */
+  /** Takes a snapshot now, or waits for the one in progress. Failures are counted, not thrown. */
   run(): Promise<void>;
-  /** Resolves when nothing is being written any more. */
+  /** Resolves once no snapshot is being written. */
   stop(): Promise<void>;
 }
 
@@ -82,7 +83,7 @@ class Runner implements ScheduledSnapshots {
       this.#status = { ...this.#status, lastSuccessMs: timeMs, lastRevision: revision };
     }
     const sinceMs = newest ? this.#parts.clock.now() - newest.timeMs : intervalMs;
-    // A clock that was set back must not put it off for longer than an interval.
+    // Cap the delay at one interval, in case the wall clock was set back.
     this.#wait(Math.min(intervalMs, Math.max(0, intervalMs - sinceMs)));
   }
 
@@ -141,7 +142,7 @@ class Runner implements ScheduledSnapshots {
     return { path, revision, sizeBytes, durationMs: clock.monotonic() - startMs };
   }
 
-  /** Also what a crash left half written. Files of other names are not ours. */
+  /** Deletes old snapshots and partial files left by a crash. Other files are not touched. */
   #prune(): void {
     const { folder, retention } = this.#schedule;
     const old = snapshotsIn(folder).slice(0, -retention);
@@ -159,7 +160,7 @@ interface SnapshotName {
   readonly revision: number;
 }
 
-/** `snapshot-20261122T101500.250Z-r42.db`: by name is by time. */
+/** Names such as `snapshot-20261122T101500.250Z-r42.db` sort chronologically. */
 function nameOf(timeMs: number, revision: number): string {
   return `snapshot-${new Date(timeMs).toISOString().replace(/[-:]/g, '')}-r${revision}.db`;
 }
@@ -176,13 +177,13 @@ function parseName(name: string): SnapshotName | undefined {
   return { name, timeMs, revision: Number(revision) };
 }
 
-/** The oldest first. */
+/** Lists the snapshots in a directory, oldest first. */
 function snapshotsIn(folder: string): readonly SnapshotName[] {
   let names: readonly string[];
   try {
     names = readdirSync(folder);
   } catch {
-    return []; // not there yet, or not readable: writing will say so
+    return []; // If the directory is unreadable, the next save reports the error.
   }
   return names.flatMap((name) => parseName(name) ?? []).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -1,4 +1,4 @@
-// What `snapshot status` says about a file: figures over all its rows, as etcdutl counts them.
+// Computes the statistics that `snapshot status` prints, in the same way as etcdutl.
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
 import { crc32c } from '../state/tables/crc32c.js';
@@ -15,19 +15,25 @@ import { metaKey } from './meta-rows.js';
 export interface BackupStatus {
   /** CRC-32C over the names, keys and values of all buckets. */
   readonly hash: number;
-  /** Of the last row. */
+  /** The revision of the last entry in the `key` bucket. */
   readonly revision: number;
-  /** Keys that exist, history left out, as etcdutl 3.6 counts them. (3.5 and before counted the rows of all buckets.) */
+  /**
+   * The number of live keys, excluding history, as in etcdutl 3.6. Versions up to 3.5 counted the
+   * entries of all buckets.
+   */
   readonly totalKeys: number;
-  /** Of the database, without the digest. */
+  /** The database size, excluding the digest. */
   readonly totalBytes: number;
-  /** '' where nothing tells it: before 3.5. */
+  /** The storage version. It is empty for files from before etcd 3.5. */
   readonly version: string;
 }
 
 const rowsPerStep = 10_000;
 
-/** Reads all of it. Error: BackupDamaged. The digest is not looked at: restoring does that. */
+/**
+ * Reads the whole file. The digest is not verified here; a restore does that.
+ * @throws BackupDamagedError if the file is corrupt.
+ */
 export async function statusOfBackup(path: string): Promise<BackupStatus> {
   const source = openFile(path);
   try {
@@ -56,17 +62,17 @@ async function summarize(file: BboltFile, path: string): Promise<BackupStatus> {
   return { hash, revision, totalKeys: keys.size, totalBytes, version: versionOf(meta) };
 }
 
-/** The row's revision. */
+/** Updates the set of live keys and returns the entry's revision. */
 function countRow(keys: Set<string>, { key, value }: TableRow, path: string): number {
   try {
     const { main, tombstone } = parseRowKey(key);
     const name = keyText(decodeKeyValue(value).key);
     if (tombstone) keys.delete(name);
-    // What --bump-revision leaves is a row without a key.
+    // --bump-revision writes an entry without a key.
     else if (name !== '') keys.add(name);
     return main;
   } catch (error) {
-    throw new BackupDamaged(path, `a row of the bucket key is not one: ${String(error)}`);
+    throw new BackupDamaged(path, `an entry of bucket key is invalid: ${String(error)}`);
   }
 }
 

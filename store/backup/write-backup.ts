@@ -1,5 +1,6 @@
-// A backup of a member's tables in etcd's file format: what Maintenance.Snapshot streams and scheduled snapshots keep.
-// The tables have etcd's rows already; what only etcd itself looks at (its idea of the voters, the format's version) is added.
+// Serializes a member's backend in etcd's snapshot format, for Maintenance.Snapshot and scheduled
+// snapshots. The backend already uses etcd's schema, so this only adds the entries that etcd alone
+// reads: the ConfState and the storage version.
 import { Buffer } from 'node:buffer';
 import { decodeRole, decodeUser } from '../auth/rows.js';
 import type { NodeSnapshot } from '../node.js';
@@ -17,8 +18,8 @@ import { membershipOf, readMemberRow } from './member-rows.js';
 import { metaKey, revisionOf, storageVersion } from './meta-rows.js';
 
 /**
- * Takes over `view` and closes it when the chunks end, are ended early, or this fails. The backup is the state after the
- * entry that the row consistent_index names.
+ * Takes ownership of `view` and closes it when the stream ends, is canceled or fails. The backup
+ * holds the state as of the log entry that `consistent_index` names.
  */
 export async function writeBackup(view: TablesView): Promise<NodeSnapshot> {
   try {
@@ -36,7 +37,10 @@ export async function writeBackup(view: TablesView): Promise<NodeSnapshot> {
   }
 }
 
-/** A generator that was never started would not run its `finally`; this one closes the view in any case. */
+/**
+ * Wraps the generator by hand, because one that never started would not run its `finally` block and
+ * would leak the view.
+ */
 function chunksOf(
   view: TablesView,
   buckets: readonly BucketRows[],
@@ -103,7 +107,7 @@ function set(rows: Map<string, TableRow>, key: Uint8Array, value: Uint8Array): v
 
 const noBytes = new Uint8Array(0);
 
-/** Notes the revision reached: that of the newest row, or of a compaction beyond it. */
+/** Records the highest revision of any key entry or compaction marker in `seen`. */
 function watched({ name, rows }: BucketRows, seen: { revision: number }): BucketRows {
   if (name !== 'key' && name !== 'meta') return { name, rows };
   return {

@@ -1,7 +1,9 @@
-// Applier: feeds committed entries to the state machine, in index order, exactly once per index, and tells those who wait
-// for them. It also remembers which membership holds at which index, for the log's marks and for snapshots, and stores
-// each change of members in the same commit as the applied index. An entry may take many turns (a delete of a million keys): what
-// comes after it waits, while the core goes on.
+// Applies committed entries to the state machine, in order and exactly once, and resolves the
+// proposals that wait for them. It also tracks the membership at each index for WAL snapshot
+// records and snapshots, and stores each membership change in the same commit as the applied index.
+//
+// One entry, such as a delete of a million keys, may span many event-loop iterations. Later entries
+// wait for it, while the Raft core keeps running.
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../state/state-machine.js';
 import type { Defer, Steps } from '../state/steps.js';
@@ -18,13 +20,13 @@ export interface ApplierParts {
   readonly machine: StateMachine;
   readonly proposals: Proposals;
   readonly confChanges: ConfChanges;
-  /** Puts committed changes of members into force. */
+  /** Activates committed membership changes in the Raft core. */
   readonly raft: Pick<Raft, 'applyConfChange'>;
-  /** Who is a member, or where, has changed, or was seen again at the start. */
+  /** Called when the members or their URLs change, including during replay at startup. */
   readonly onMembers: () => void;
   readonly defer: Defer;
   readonly trace?: Tracer;
-  /** Told when entries were applied, or failed to be, in a later turn than they were handed over in. */
+  /** Returns the driver, which is notified when a deferred apply makes progress or fails. */
   readonly driver: () => { applied(): void; fail(error: unknown): void };
 }
 
@@ -35,11 +37,11 @@ interface KnownMembership {
 
 export class Applier {
   readonly #parts: ApplierParts;
-  /** Ascending by index; the last one at or below an index holds there. */
+  /** Sorted by index. The membership at an index is that of the last element at or below it. */
   #memberships: KnownMembership[];
   #appliedIndex: number;
   #seenIndex: number;
-  /** The first of them until the last of its entries is applied. */
+  /** Batches to apply. The first one stays in the queue until its last entry is applied. */
   #waiting: (readonly Entry[])[] = [];
   #running: Steps<void> | undefined;
 
@@ -54,12 +56,18 @@ export class Applier {
     return this.#appliedIndex;
   }
 
-  /** The last entry handed over, were it in the tables already: up to here the membership is known. */
+  /**
+   * The index of the last entry processed, even if the backend already contained it. The membership
+   * is known up to this index.
+   */
   get seenIndex(): number {
     return this.#seenIndex;
   }
 
-  /** Applies them at once, or goes on with them in later turns while one is too much work for this one. */
+  /**
+   * Applies entries synchronously if possible. If an entry exceeds the work budget, applying
+   * continues in later event-loop iterations.
+   */
   apply(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     this.#waiting.push(entries);
@@ -68,13 +76,13 @@ export class Applier {
     this.#goOn(this.#running);
   }
 
-  /** Drops what is not applied yet. */
+  /** Discards the entries that have not been applied yet. */
   stop(): void {
     this.#running = undefined;
     this.#waiting = [];
   }
 
-  /** Throws what an entry throws in the turn it was handed over in. */
+  /** Runs one step. An error in the first step is thrown; later errors are passed to the driver. */
   #goOn(steps: Steps<void>): void {
     if (steps.next().done) {
       this.#running = undefined;
@@ -104,8 +112,10 @@ export class Applier {
     const { machine, proposals, confChanges } = this.#parts;
     this.#seenIndex = entry.index;
     const isNew = entry.index > this.#appliedIndex;
-    if (isNew) assert.equal(entry.index, this.#appliedIndex + 1, 'no entry is left out');
-    // Membership is rebuilt from the log's mark at each start, also from entries whose data is applied.
+    if (isNew)
+      assert.equal(entry.index, this.#appliedIndex + 1, 'entries are applied without gaps');
+    // At startup, the membership is rebuilt from the WAL's snapshot record, so configuration
+    // changes are replayed even if the backend already contains them.
     const changed = entry.type === 'conf-change' ? this.#change(entry, isNew) : undefined;
     if (!isNew) return;
     if (entry.type === 'normal' && entry.data.length > 0) {
@@ -122,16 +132,17 @@ export class Applier {
     confChanges.applied(entry, changed?.membership);
   }
 
-  /** A snapshot is about to take the place of what is not applied yet: the tables are not written to any more. */
+  /** Stops writing to the backend because a snapshot is about to replace the unapplied entries. */
   overtaken(): void {
     const left = this.#waiting.flat().filter((entry) => entry.index > this.#seenIndex);
     this.stop();
-    // The core waits for word of every change that it gave out, and knows that the snapshot holds these.
+    // The Raft core expects applyConfChange for every change that it emitted. It knows that the
+    // snapshot already contains these.
     for (const { type, data } of left)
       if (type === 'conf-change') this.#parts.raft.applyConfChange(decodeConfChange(data));
   }
 
-  /** A snapshot has taken the place of everything up to `index`. */
+  /** Records that a snapshot has replaced everything up to `index`. */
   installed(index: number, membership: Membership): void {
     this.#memberships = [{ index, membership }];
     this.#appliedIndex = index;
@@ -142,11 +153,11 @@ export class Applier {
 
   membershipAt(index: number): Membership {
     const known = this.#memberships.findLast((at) => at.index <= index);
-    assert.ok(known, 'a membership is known from the mark of the log on');
+    assert.ok(known, 'the membership is known for every index in the WAL');
     return known.membership;
   }
 
-  /** Nobody will ask for what holds only before `index` any more. */
+  /** Discards memberships that apply only to indexes before `index`. */
   forgetBefore(index: number): void {
     const from = this.#memberships.findLastIndex((at) => at.index <= index);
     if (from > 0) this.#memberships = this.#memberships.slice(from);

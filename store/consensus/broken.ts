@@ -1,36 +1,42 @@
-// What a broken invariant is to whoever runs the member: one line that says what happened and what to do.
+// Turns fatal consensus errors into one-line messages that tell the operator what happened and how
+// to recover.
 import { NewerCommand } from '../state/command.js';
 import { CommittedEntryMissing, CommittedEntryReplaced } from './raft/log.js';
 import type { MemberId } from './raft/message.js';
 
-/** The member must stop. What the operator has caused comes without a stack, our own mistakes with theirs as the cause. */
+/**
+ * Rewrites an error that stops the member. Operational errors lose their stack trace. Assertion
+ * failures are bugs, so they are attached as `cause`.
+ */
 export function explainFatal(error: unknown): unknown {
   if (error instanceof NewerCommand) return plain(error.message);
   if (error instanceof CommittedEntryMissing) {
     return plain(
-      `${error.message}: its data folder is older than what it has told the others (an old copy, or files are missing). ` +
-        'Remove this member from the cluster, empty its folder and add it anew',
+      `${error.message}: the data directory is missing entries that this member already acknowledged (stale copy or deleted files). ` +
+        'Remove this member from the cluster, empty its data directory and add it again',
     );
   }
   if (error instanceof CommittedEntryReplaced) {
     return plain(
       `${error.message}: most members have lost data, and this one has writes that the cluster lacks. ` +
-        'Keep a copy of its data folder, then remove it from the cluster, empty the folder and add it anew',
+        'Keep a copy of its data directory, then remove it from the cluster, empty the directory and add it again',
     );
   }
   if (!(error instanceof Error) || error.name !== 'AssertionError') return error;
   return new Error(
-    `an invariant of the store broke (${error.message}); what was acknowledged is on disk: start the member again, ` +
-      'and if this comes back remove it from the cluster, empty its folder and add it anew',
+    `store invariant violated (${error.message}); acknowledged writes are on disk: restart the member, ` +
+      'and if this happens again, remove it from the cluster, empty its data directory and add it again',
     { cause: error },
   );
 }
 
-/** A voter that comes without its data would have forgotten its votes, and what it acknowledged. */
+/**
+ * A voter cannot rejoin without its data, because it has lost its votes and acknowledged entries.
+ */
 export function dataLost(member: MemberId): Error {
   return plain(
     `member ${member.toString(16)} has already been bootstrapped, and lost its data: ` +
-      'remove it from the cluster, empty its folder and add it anew',
+      'remove it from the cluster, empty its data directory and add it again',
   );
 }
 

@@ -1,10 +1,14 @@
-// The bytes of a log entry: a batch of commands with the id under which the proposing process waits for it.
+// Encodes the data of a log entry: a batch of commands, and the ID by which the proposer recognizes
+// the batch.
 //
-//   f64 nonce | u32 sequence | u24 count | u8 version | count times: u32 length, MessagePack of the command
+//   f64 nonce | u32 sequence | u24 count | u8 version | count * (u32 length | MessagePack)
 //
-// A member that does not know the version stops there. A new form of a command gets a new one, and may be written only when
-// all members announce that they know it (consensus/peers/service.ts); builds without versions read one as a broken count, and stop.
-// The nonce is drawn at start, so that entries replayed from an earlier life never meet a waiter of this one.
+// A member stops when it reads an unknown version. A new command format needs a new version, which
+// may be written only after all members announce support for it (see peers/service.ts). Builds that
+// predate the version byte read it as an invalid count and also stop.
+//
+// The nonce is chosen at startup, so that entries replayed from an earlier run never match a
+// pending proposal.
 import { Buffer } from 'node:buffer';
 import { NewerCommand, type Command } from '../state/command.js';
 import { packr } from './packr.js';
@@ -25,7 +29,7 @@ export function encodeCommand(command: Command): Uint8Array {
 export function encodeBatch(id: BatchId, commands: readonly Uint8Array[]): Uint8Array {
   let length = headBytes;
   for (const command of commands) length += 4 + command.length;
-  // Not from node's pool: the log's tail keeps the entry for long.
+  // Avoid Node's buffer pool, because the in-memory log retains the entry for a long time.
   const bytes = Buffer.allocUnsafeSlow(length);
   bytes.writeDoubleLE(id.nonce, 0);
   bytes.writeUInt32LE(id.sequence, 8);
@@ -57,7 +61,7 @@ export function decodeCommands(data: Uint8Array): Command[] {
   let at = headBytes;
   for (let i = 0; i < count; i++) {
     const length = bytes.readUInt32LE(at);
-    // as: the checksum of the log vouches for what encodeCommand wrote.
+    // Safe because encodeCommand wrote these bytes and the WAL checksum protects them.
     commands.push(packr.unpack(bytes.subarray(at + 4, at + 4 + length)) as Command);
     at += 4 + length;
   }

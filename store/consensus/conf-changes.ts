@@ -1,5 +1,5 @@
-// ConfChanges: membership changes on their way through the log. Only the leader proposes them, one at a time; each caller
-// learns what became of the entry at the index its change was given.
+// Tracks pending membership changes. Only the leader proposes them, one at a time. The outcome is
+// decided by the entry that is applied at the index that the change was assigned.
 import { StoreError } from '../errors.js';
 import type { ConfChange, Entry, Membership } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
@@ -44,14 +44,14 @@ export class ConfChanges {
     }
   }
 
-  /** `membership` is the one after the entry, if it was a change. */
+  /** `membership` is the resulting membership if the entry was a configuration change. */
   applied(entry: Entry, membership: Membership | undefined): void {
     const waiter = this.#proposed.get(entry.index);
     if (!waiter) return;
     this.#proposed.delete(entry.index);
-    // Another leader's entry: the change is in no log any more.
+    // Another leader overwrote the entry, so the change can never commit.
     if (waiter.term !== entry.term) waiter.reject(new StoreError('leader-changed'));
-    // An empty entry took its place: another change was under way.
+    // Raft replaced the change with an empty entry because another change was in progress.
     else if (!membership) waiter.reject(new StoreError('too-many-requests'));
     else waiter.resolve(membership);
   }

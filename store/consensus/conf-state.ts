@@ -1,5 +1,5 @@
-// The row in which etcd keeps who votes (meta/confState, JSON of raftpb.ConfState), for backups that a real etcd reads.
-// Ids are written by hand: as numbers they do not fit JSON.stringify.
+// Encodes the `confState` entry of the `meta` bucket (raftpb.ConfState as JSON), which etcd needs
+// to read our backups. The JSON is built by hand because JSON.stringify cannot write 64-bit IDs.
 import { Buffer } from 'node:buffer';
 import type { MemberId, Membership } from './raft/message.js';
 import type { TableWrite } from '../state/tables/tables.js';
