@@ -127,7 +127,7 @@ describe('openBackup', () => {
 
   it.each([
     ['a file cut within a page', snapshot.subarray(0, 100_000), /is truncated/],
-    ['a file cut between pages', snapshot.subarray(0, 65_536), /has 65536 bytes where \d+ belong/],
+    ['a file cut between pages', snapshot.subarray(0, 65_536), /has 65536 bytes, expected \d+/],
     ['a changed file', flipped, /its SHA-256 is/],
     ['an empty file', '', /not an etcd snapshot: it is empty/],
     ['a manifest', 'kind: Pod\n', /not an etcd snapshot/],

@@ -45,7 +45,7 @@ describe('a member that starts again', () => {
     emptied.start();
     await world.run(world.nowMs + 5_000);
     expect(world.failure?.message).toMatch(
-      /counts on entry \d+ of this member, whose log ends at 1: its data folder is older .* add it anew/,
+      /counts on entry \d+ of this member, whose log ends at 1: the data directory is missing entries .* add it again/,
     );
     for (const machine of cluster.running) machine.kill();
   });

@@ -116,15 +116,17 @@ describe('a bbolt file', () => {
     }
     const copy = Buffer.from(file);
     copy[70] = copy[4096 + 70] = 0xff;
-    expect(() => rowsIn(copy)).toThrow('backup is damaged at offset 0: the checksum of the head');
+    expect(() => rowsIn(copy)).toThrow(
+      'backup is damaged at offset 0: meta page checksum mismatch',
+    );
   });
 
   it('is refused when its heads promise more than there is', async () => {
     const file = await fileOf({ key: many(300, 100) });
     expect(() => rowsIn(file.subarray(0, file.length - 4096))).toThrow(
-      `backup is damaged: it has ${file.length - 4096} bytes where ${file.length} belong`,
+      `backup is damaged: it has ${file.length - 4096} bytes, expected ${file.length}`,
     );
-    expect(() => rowsIn(Buffer.alloc(8192))).toThrow('it does not begin as a bbolt file does');
+    expect(() => rowsIn(Buffer.alloc(8192))).toThrow('invalid bbolt magic number');
     expect(() => rowsIn(Buffer.alloc(0))).toThrow('0 bytes are too few for a bbolt file');
   });
 });

@@ -110,7 +110,7 @@ describe('a snapshot', () => {
       fs.writeFileSync(join(folder, 'flipped'), copy);
       const target = join(folder, 'never');
       await expect(restoreTo(target, { file: join(folder, 'flipped') })).rejects.toMatchObject({
-        name: 'BackupDamaged',
+        name: 'BackupDamagedError',
       });
       expect(fs.existsSync(target)).toBe(false);
     }
@@ -142,7 +142,7 @@ describe('a snapshot', () => {
     ] as const) {
       fs.writeFileSync(bare, await withRow(body, bucket, { key: bytes(key), value: bytes(value) }));
       const attempt = restoreTo(join(folder, 'never'), { file: bare, skipHashCheck: true });
-      await expect(attempt).rejects.toThrow(`of bucket ${bucket} is not one`);
+      await expect(attempt).rejects.toThrow(`of bucket ${bucket} is invalid`);
     }
     expect(fs.existsSync(join(folder, 'never'))).toBe(false);
   });
