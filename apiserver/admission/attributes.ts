@@ -1,4 +1,5 @@
-// A request as webhooks are told of it and expressions see it: admission.k8s.io's AdmissionRequest without its objects.
+// Builds the request attributes that webhooks receive and CEL expressions see: an admission.k8s.io
+// AdmissionRequest without its objects.
 import type { JsonObject } from '../object/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import type { AdmissionRequest } from './chain.js';
@@ -18,10 +19,10 @@ const resourceOf = ({ group, version, plural }: Resource): JsonObject => ({
   resource: plural,
 });
 
-/** `asked`: the resource in the version that was matched. */
+/** `matched` is the resource in the API version that the rule matched. */
 export function attributesOf(request: AdmissionRequest, asked: Resource): JsonObject {
   const { resource, subresource, name, operation, user, isDryRun } = request;
-  // A namespace is said to be in itself.
+  // A request for a Namespace reports the Namespace's own name as its namespace.
   const isNamespace = resource.group === '' && resource.plural === 'namespaces';
   const namespace = isNamespace ? name : (request.namespace ?? '');
   const kind = (row: Resource): JsonObject =>
@@ -40,7 +41,8 @@ export function attributesOf(request: AdmissionRequest, asked: Resource): JsonOb
       username: user.name,
       ...(user.uid !== '' && { uid: user.uid }),
       groups: [...user.groups],
-      ...(Object.keys(user.extra).length > 0 && { extra: { ...user.extra } as JsonObject }), // as: lists of texts
+      // Safe because the values of `extra` are string arrays.
+      ...(Object.keys(user.extra).length > 0 && { extra: { ...user.extra } as JsonObject }),
     },
     dryRun: isDryRun,
   };

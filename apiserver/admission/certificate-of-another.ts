@@ -1,6 +1,7 @@
-// A kubelet's certificate is approved by a controller if the user who asked for it may have one (controllers/certificates/approving.ts),
-// and whoever holds it is that user for everything. So who acts as him for single actions must be allowed to be given one, too. Part of
-// the API itself: no flag switches it off.
+// Prevents escalation from constrained impersonation through kubelet client CSRs. A controller
+// approves such a CSR if its requester is authorized, and the certificate then grants all of that
+// user's permissions. The impersonating user must therefore be authorized to obtain the certificate
+// too. This check is part of the API and cannot be disabled.
 import type { Authorizer } from '../access/authorizer.js';
 import { text } from '../kinds/rules/fields.js';
 import { rightsToCertificate } from '../kinds/rules/kubelet-certificate.js';
@@ -12,7 +13,7 @@ import { refusal } from './refusal.js';
 const group = 'certificates.k8s.io';
 const plural = 'certificatesigningrequests';
 
-/** `authorizer` asks for the sender, too. */
+/** `authorizer` must also check the permissions of the impersonating user. */
 export const certificateOfAnother = (authorizer: Authorizer): AdmissionPlugin => ({
   name: 'CertificateOfAnother',
   validate: async (request) => {

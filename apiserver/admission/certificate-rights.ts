@@ -1,5 +1,5 @@
-// CertificateApproval and CertificateSigning: who decides on a request for a certificate, or answers it, must have the right to do so
-// for its signer: `approve` or `sign` for `signers` of that name, or of `DOMAIN/*`.
+// The CertificateApproval and CertificateSigning plugins. Approving or signing a CSR requires the
+// `approve` or `sign` verb on the `signers` resource, for the CSR's signerName or for `DOMAIN/*`.
 import type { Authorizer } from '../access/authorizer.js';
 import { sameMeaning, text } from '../kinds/rules/fields.js';
 import { forbidden } from '../object/api-error.js';

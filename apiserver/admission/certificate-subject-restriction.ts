@@ -1,4 +1,5 @@
-// CertificateSubjectRestriction: nobody becomes an administrator by a certificate of the signer for clients of this API.
+// The CertificateSubjectRestriction plugin. Rejects CSRs for the kube-apiserver-client signer that
+// request the system:masters group.
 import { text } from '../kinds/rules/fields.js';
 import { forbidden } from '../object/api-error.js';
 import { mastersGroup } from '../object/user-info.js';

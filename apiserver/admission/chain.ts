@@ -1,5 +1,6 @@
-// AdmissionChain: what may still change a write (mutate) and what may refuse it (validate), in a fixed order.
-// Mutation runs before the kind's own preparation and validation, validation after; both see dry runs too.
+// Runs the mutating and validating admission plugins in a fixed order. Mutation runs before the
+// kind's own preparation and validation, and validating admission runs after them. Both phases also
+// run for dry-run requests.
 import { equalJson } from '../object/json.js';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
 import { readManagers, writeManagers } from '../patch/fields/managers.js';
@@ -14,57 +15,64 @@ export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 
 export interface AdmissionRequest {
   readonly operation: Operation;
-  /** Of an update: what the right to it is called. */
+  /** For an update, the verb that the request is authorized with. */
   readonly verb?: string;
   readonly resource: Resource;
   readonly subresource: string | undefined;
   /** Undefined for cluster-scoped resources. */
   readonly namespace: string | undefined;
-  /** '' for a new object with a generateName: it gets its name after all that may change it. */
+  /** Empty for a new object with generateName, because the name is generated after mutation. */
   readonly name: string;
-  /** Of a new object: who updates or applies what is not there yet names it in the path. */
+  /** The name in the URL when a PUT or an apply creates the object. */
   readonly nameInPath?: string | undefined;
   /** Mutating plugins may change it. Undefined for DELETE. */
   readonly object: KubeObject | undefined;
   readonly oldObject: KubeObject | undefined;
   readonly user: UserInfo;
   readonly isDryRun: boolean;
-  /** As the client gave them: CreateOptions, UpdateOptions, DeleteOptions; a connection has none. */
+  /** The client's CreateOptions, UpdateOptions or DeleteOptions. Null for CONNECT. */
   readonly options: () => JsonObject | null;
-  /** Becomes a Warning header. */
+  /** Adds a Warning header to the response. */
   readonly warn: (text: string) => void;
-  /** For the audit log; undefined: there is none that asks. */
+  /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
-  /** Hears of so many bytes that may come into the object: what follows then takes a turn for each step. */
+  /**
+   * Reports that the object may grow by this many bytes, so that later stages of the write yield to
+   * the event loop between steps.
+   */
   readonly expect?: ((bytes: number) => void) | undefined;
-  /** Aborts when the client is gone or the deadline passed. */
+  /** Aborts when the client disconnects or the request deadline passes. */
   readonly signal: AbortSignal;
-  /** Of the request, for the trace. */
+  /** The request ID, for tracing. */
   readonly id?: string | undefined;
   /**
-   * What must still hold when the object is written, and what is written with it. Whoever lets a write pass because of
-   * another object adds `unchanged(entry)`: if that has changed by then, all is asked again.
+   * Preconditions and additional writes that are committed together with the object. A plugin that
+   * admits a write based on another object adds `requireUnchanged(entry)`. If that object changes
+   * before the commit, admission runs again.
    */
   readonly guards: Guard[];
 }
 
-/** Both throw ApiError to refuse. */
+/** An admission plugin. `mutate` and `validate` throw an ApiError to reject the request. */
 export interface AdmissionPlugin {
-  /** As in --enable-admission-plugins, e.g. `NamespaceLifecycle`. */
+  /** The name used in --enable-admission-plugins, such as `NamespaceLifecycle`. */
   readonly name: string;
-  /** Runs twice if the object was changed by those that may ask for it: what it does must be the same then. */
+  /** Must be idempotent: it is reinvoked if a webhook or policy has changed the object. */
   readonly mutate?: (request: AdmissionRequest, editions: Editions) => Promise<void> | void;
   readonly validate?: (request: AdmissionRequest) => Promise<void> | void;
-  /** It asks programs elsewhere, which may take their time. */
+  /** True if the plugin calls external webhooks, which may be slow. */
   readonly isElsewhere?: boolean;
 }
 
 export class AdmissionChain {
   private readonly plugins: readonly AdmissionPlugin[];
   private readonly trace: Tracer;
-  /** Writes that wait for an answer from elsewhere: whoever does not answer shall not hold up others' writes. */
+  /**
+   * The number of writes that are waiting for a webhook. An unresponsive webhook must not block
+   * other writes.
+   */
   away = 0;
-  /** Hears when there is one more. */
+  /** Called each time `pendingExternalCalls` increases. */
   leaves: (() => void) | undefined;
 
   constructor(plugins: readonly AdmissionPlugin[], trace: Tracer = {}) {
@@ -79,7 +87,7 @@ export class AdmissionChain {
     const editions = new Editions();
     await this.runAll(request, editions);
     if (editions.isChanged) {
-      // What the object as it is now rests on is found again.
+      // Drop the preconditions of the first pass. The second pass adds those that still apply.
       guards.length = guardsBefore;
       await editions.startSecondRun(object);
       await this.runAll(request, editions);
@@ -119,7 +127,10 @@ export class AdmissionChain {
   }
 }
 
-/** Programs older than managedFields break them when they send back a whole object: that must not cost their clients the write. */
+/**
+ * Restores managedFields if a mutation left them invalid. Webhooks that predate managedFields can
+ * corrupt them when they return a whole object, and that must not fail the client's write.
+ */
 function keepOwners(
   { object, warn }: AdmissionRequest,
   before: KubeObject['metadata']['managedFields'],
@@ -141,6 +152,6 @@ function keepOwners(
   }
 }
 
-/** The object as a refusal names it: one without a name by the beginning of the name that it would get. */
+/** Returns the object's name for use in error messages, falling back to its generateName prefix. */
 export const shownName = ({ name, object }: AdmissionRequest): string =>
   name || (object?.metadata.name ?? '') || (object?.metadata.generateName ?? '') || 'Unknown';

@@ -1,6 +1,7 @@
-// What became of a ResourceClaim is told by several: the scheduler says which devices it gets and who uses them, each driver how its own
-// are. All of them write to resourceclaims/status, and so each needs a right to its part beside that one. Part of the API itself: no flag
-// switches it off.
+// Fine-grained authorization for resourceclaims/status. The scheduler writes the allocation and
+// reservations, and each driver writes the status of its own devices. Each needs permission for its
+// fields in addition to permission for the subresource. This check is part of the API and cannot be
+// disabled.
 import { refusal, type Authorizer } from '../access/authorizer.js';
 import { nodeOfAccount } from '../access/implied-groups.js';
 import { child, children, sameMeaning, text, texts } from '../kinds/rules/fields.js';
@@ -33,7 +34,7 @@ async function demandParts(
   );
   const errors = isGivenAnew ? await bindingErrors(asked) : [];
   const allocation = child(next, 'allocation');
-  // Whoever takes the devices back takes with them what was said of them.
+  // Deallocation also clears the device statuses, so it needs no driver permission.
   const drivers = allocation === undefined ? [] : changedDrivers(next, old);
   const places = isAtNode(request, allocation) ? ['associated-node'] : [];
   const verbs = [...places, 'arbitrary-node'].map((place) => `${place}:${asked.verb}`);
@@ -47,7 +48,7 @@ interface Asked {
   readonly verb: string;
 }
 
-/** Who schedules does so for all namespaces. */
+/** Checks the `binding` subresource at cluster scope, because a scheduler serves all namespaces. */
 async function bindingErrors(asked: Asked): Promise<FieldError[]> {
   const why = await whyNot(asked, { verb: asked.verb, subresource: 'binding' });
   if (why === undefined) return [];
@@ -56,7 +57,7 @@ async function bindingErrors(asked: Asked): Promise<FieldError[]> {
   return [forbiddenField('status.allocation', what)];
 }
 
-/** One of the verbs is enough. */
+/** Checks the `driver` subresource. Permission for any one of `verbs` is sufficient. */
 async function driverErrors(
   asked: Asked,
   name: string,
@@ -80,7 +81,7 @@ interface Part {
   readonly name?: string;
 }
 
-/** Undefined: he may. */
+/** Returns the denial message, or undefined if the user is authorized. */
 async function whyNot(
   { authorizer, request }: Asked,
   { verb, subresource, namespace = '', name = '' }: Part,
@@ -98,7 +99,7 @@ async function whyNot(
 const idOf = (device: JsonObject): string =>
   JSON.stringify(['driver', 'pool', 'device', 'shareID'].map((part) => text(device, part)));
 
-/** Those of whose devices something else is said now, more or less. */
+/** Returns the drivers whose device statuses were added, changed or removed. */
 function changedDrivers(next: Status, old: Status): readonly string[] {
   const before = new Map(children(old, 'devices').map((device) => [idOf(device), device]));
   const changed = children(next, 'devices').filter((device) => {
@@ -110,7 +111,9 @@ function changedDrivers(next: Status, old: Status): readonly string[] {
   return [...new Set(drivers)].sort();
 }
 
-/** Whether a driver tells of a claim at the very node that its Pod runs on. */
+/**
+ * Returns true if the claim is allocated to exactly the node that the calling driver's Pod runs on.
+ */
 function isAtNode({ user }: AdmissionRequest, allocation: Status): boolean {
   const terms = children(allocation, 'nodeSelector', 'nodeSelectorTerms');
   const [term] = terms;

@@ -1,5 +1,6 @@
-// An object in another version of its resource, as admission is shown it. Other than for a reader, a custom resource keeps what the version
-// does not know: what is shown may be turned back, and the version that is stored may know it.
+// Converts objects between API versions for admission. Unlike conversion for reads, it does not
+// prune unknown fields of a custom resource: the object may be converted back, and the storage
+// version may define those fields.
 import { cloneJson } from '../object/json.js';
 import { apiVersionOf, type KubeObject } from '../object/kube-object.js';
 import { askerOf } from '../object/user-info.js';
@@ -7,7 +8,10 @@ import type { AdmissionRequest } from './chain.js';
 import type { Catalog } from '../kinds/catalog.js';
 import type { Resource } from '../kinds/resource.js';
 
-/** Other versions of what lies at one place in the store, also those that are served no more: a webhook may still speak of one. */
+/**
+ * Returns a function that lists the equivalent resources: other versions with the same storage
+ * path. It includes versions that are no longer served, because a webhook rule may still name one.
+ */
 export const equivalentsIn =
   (catalog: Catalog) =>
   (resource: Resource): readonly Resource[] => [
@@ -29,7 +33,7 @@ export async function inVersion(
   to: Resource,
   { user }: Pick<AdmissionRequest, 'user'>,
 ): Promise<KubeObject> {
-  // A Scale or a Binding has no versions of its parent's.
+  // Subresource kinds such as Scale and Binding do not share the versions of their parent resource.
   if (from === to || object.kind !== from.kind) return object;
   const apiVersion = apiVersionOf(to.group, to.version);
   const converter = from.converter ?? to.converter;

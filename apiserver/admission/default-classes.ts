@@ -1,4 +1,5 @@
-// DefaultStorageClass and DefaultIngressClass: who names no class gets the one that is marked as the default; of several the newest.
+// The DefaultStorageClass and DefaultIngressClass plugins. An object that names no class gets the
+// class that is annotated as the default. If there are several, the newest wins.
 import { ensure, isSet, textMap } from '../kinds/rules/fields.js';
 import type { AdmissionPlugin } from './chain.js';
 import { readOnce, type Found, type LookedUpKind, type LookupAll } from './lookup.js';
@@ -6,14 +7,14 @@ import { objectOf } from './new-object.js';
 
 interface Choice {
   readonly plugin: string;
-  /** What gets a class. */
+  /** The group of the resource that is defaulted. */
   readonly group: string;
   readonly plural: string;
   readonly field: string;
-  /** An annotation that names a class, as was done before there was the field. */
+  /** The annotation that named the class before the field existed. */
   readonly old: string;
   readonly classes: LookedUpKind;
-  /** Annotations of the default: one of them is enough. */
+  /** A class is a default if any of these annotations is "true". */
   readonly marks: readonly string[];
 }
 
@@ -61,7 +62,10 @@ export const defaultClasses = (lookAll: LookupAll): readonly AdmissionPlugin[] =
     },
   }));
 
-/** Of those made in the same second the first by name: `entries` are in that order. */
+/**
+ * Returns the newest default class. Ties go to the first by name, because `entries` is sorted by
+ * name.
+ */
 function newestWith(marks: readonly string[], { entries }: Found): string | undefined {
   const marked = entries
     .map(metadataOf)

@@ -1,5 +1,5 @@
-// DefaultTolerationSeconds: a Pod stays for five minutes on a node that is not ready or cannot be reached, unless it or the server's flags
-// say otherwise.
+// The DefaultTolerationSeconds plugin. Adds tolerations for the not-ready and unreachable taints to
+// Pods that lack them. They last five minutes unless flags override that.
 import { children, ensure, text } from '../kinds/rules/fields.js';
 import type { JsonObject } from '../object/kube-object.js';
 import type { AdmissionPlugin } from './chain.js';
@@ -7,13 +7,13 @@ import { objectOf } from './new-object.js';
 
 const effect = 'NoExecute';
 
-/** How long Pods stay when a node is gone. */
+/** How long a Pod stays bound to a node that is not ready or unreachable, in seconds. */
 export interface TolerationSeconds {
   readonly notReady: number;
   readonly unreachable: number;
 }
 
-/** No key means every taint, no effect every effect. */
+/** An empty key matches all taints, and an empty effect matches all effects. */
 const covers =
   (key: string) =>
   (toleration: JsonObject): boolean =>

@@ -1,5 +1,7 @@
-// Who gets at devices as an administrator also gets at those that others use. A claim may ask for that, and be given it, only in a namespace
-// whose label allows it: who may write claims is seldom who may label namespaces. Part of the API itself: no flag switches it off.
+// Restricts DRA admin access, which includes devices in use by others. A ResourceClaim may request
+// or be allocated admin access only in a namespace with the admin-access label, because users who
+// can write claims usually cannot label namespaces. This check is part of the API and cannot be
+// disabled.
 import { child, children, flag } from '../kinds/rules/fields.js';
 import { forbiddenField, invalidObject } from '../object/field-error.js';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
@@ -29,7 +31,10 @@ export const deviceAdminAccess = (look: Lookup): AdmissionPlugin => ({
   },
 });
 
-/** Where it asks for more than it has; undefined: nowhere. What is asked for never changes after the creation. */
+/**
+ * Returns the path of the first field that newly asks for admin access, if any. The spec is
+ * immutable, so it is checked only on creation.
+ */
 function adminField(
   { resource, subresource, operation, oldObject }: AdmissionRequest,
   object: KubeObject,
@@ -42,7 +47,7 @@ function adminField(
   if (operation !== 'CREATE' || subresource !== undefined) return undefined;
   const spec = child(object, 'spec');
   const asked = isClaim ? spec : child(spec, 'spec');
-  // In versions before v1 a request has no `exactly` around it.
+  // Versions before v1 have no `exactly` wrapper in a request.
   const requests = children(asked, 'devices', 'requests').map(
     (each) => child(each, 'exactly') ?? each,
   );

@@ -1,18 +1,19 @@
-// Who is asked twice about one write (reinvocationPolicy: IfNeeded): who wants to be, and last saw an earlier edition of the object.
-// Every change by somebody who is asked makes a new edition. What built-in plugins change between the two runs is found by comparing.
+// Implements `reinvocationPolicy: IfNeeded`. Each mutation by a webhook or policy increments a
+// generation counter. In the second admission pass, one that opted in runs again if it last saw an
+// older generation. Changes by built-in plugins are detected by comparing the object.
 import { cloneJson, equalJson } from '../object/json.js';
 import type { KubeObject } from '../object/kube-object.js';
 import { laterTurn } from '../storage/later-turn.js';
 
-/** Of the object of one write, through both runs of the plugins that may change it. */
+/** Tracks mutations of one request's object across both passes of mutating admission. */
 export class Editions {
   private current = 0;
-  /** By who saw them. Only those are here who want to be asked again: all others have had their say. */
+  /** The generation last seen by each webhook or policy that opted in to reinvocation. */
   private readonly seen = new Map<unknown, number>();
-  /** What the first run made; `object` is undefined where nobody wants to know. */
+  /** The result of the first pass. `object` is undefined if no webhook or policy opted in. */
   private first: { readonly edition: number; readonly object: KubeObject | undefined } | undefined;
 
-  /** Then all run once more. */
+  /** True if the object was mutated, in which case all mutating plugins run a second time. */
   get isChanged(): boolean {
     return this.current > 0;
   }
@@ -23,19 +24,25 @@ export class Editions {
     this.first = { edition: this.current, object: isOfUse ? cloneJson(object) : undefined };
   }
 
-  /** A plugin that asks others begins: what was made of the object since the first run is new to all of them. */
+  /**
+   * Called when a webhook or policy plugin starts. If the object differs from the result of the
+   * first pass, it counts as a new generation.
+   */
   async startAsking(object: KubeObject | undefined): Promise<void> {
     if (this.first?.object === undefined) return;
     await laterTurn();
     this.current = this.first.edition + (equalJson(object, this.first.object) ? 0 : 1);
   }
 
-  /** `who` is the same value in both runs. */
+  /**
+   * Returns true if the webhook or policy must run in this pass. `key` identifies it in both
+   * passes.
+   */
   isDue(who: unknown): boolean {
     return this.first === undefined || (this.seen.get(who) ?? this.current) < this.current;
   }
 
-  /** They want to be asked again when there is a newer edition than this one. */
+  /** Opts `key` in to reinvocation if the object changes after the current generation. */
   remember(who: unknown): void {
     this.seen.set(who, this.current);
   }

@@ -1,5 +1,6 @@
-// Expressions of webhooks and policies at work. Whether somebody may do something can take a while to find out: then the expression is
-// evaluated once more with the answer.
+// Evaluates the CEL expressions of webhooks and admission policies. CEL evaluation is synchronous,
+// so an expression that needs an asynchronous authorization decision is run again once the decision
+// is cached.
 import type { Authorizer } from '../access/authorizer.js';
 import { selectionOf } from '../access/selection.js';
 import type { Compiled, Evaluation } from '../cel/kubernetes.js';
@@ -21,7 +22,7 @@ import { fillTurn, laterTurn } from '../storage/later-turn.js';
 import { attributesOf } from './attributes.js';
 import type { AdmissionRequest } from './chain.js';
 
-/** What is asked of the authorizer, and its answers: one for all expressions of a request. */
+/** Caches the results of the CEL `authorizer` variable across all expressions of one request. */
 export class AccessAnswers {
   readonly #authorizer: Authorizer;
   readonly #request: AdmissionRequest;
@@ -84,16 +85,19 @@ export class AccessAnswers {
   }
 }
 
-/** Ends an evaluation that has to begin once more: when what it asked for is known. */
+/** Thrown to interrupt an evaluation that must be run again once `pending` settles. */
 export class Unanswered extends Error {
   readonly answer: Promise<unknown>;
   constructor(answer: Promise<unknown>) {
-    super('not answered yet');
+    super('result is still pending');
     this.answer = answer;
   }
 }
 
-/** Until nothing is to be waited for: an answer, or the next turn. */
+/**
+ * Calls `run` until it completes, waiting in between for pending results or for the next event-loop
+ * iteration.
+ */
 export async function answered<T>(run: () => T): Promise<T> {
   for (;;) {
     try {
@@ -113,7 +117,7 @@ export type Values = Readonly<Record<string, Result>>;
 const readable = (object: Json | undefined): Result =>
   object === undefined ? null : valueOf(object);
 
-/** The variables of a request, in the version that was matched. */
+/** Builds the CEL variables for a request, in the API version that the rule matched. */
 export function valuesOf(
   request: AdmissionRequest,
   asked: Resource,
@@ -133,10 +137,15 @@ export function valuesOf(
   };
 }
 
-/** To begin takes time, too, and to make a program of a text that is evaluated for the first time. */
+/**
+ * The cost charged for starting an evaluation, which includes building the program on first use.
+ */
 const costOfBeginning = 2000;
 
-/** In a later turn when those of other requests have taken this one. Rejects with the signal's reason when nobody waits any more. */
+/**
+ * Evaluates an expression, first yielding to the event loop if other requests have used up the work
+ * budget of this iteration. Rejects with the signal's reason if the request is aborted.
+ */
 export async function evaluate(
   program: Compiled,
   values: Values,

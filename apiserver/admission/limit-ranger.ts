@@ -1,5 +1,5 @@
-// LimitRanger: fills in what the LimitRanges of a namespace say for containers that do not say it themselves, and refuses
-// Pods and PersistentVolumeClaims that ask for less, for more, or for too wide a range.
+// The LimitRanger plugin. Applies the default requests and limits of a namespace's LimitRanges to
+// containers, and rejects Pods and PVCs that violate their min, max or maxLimitRequestRatio.
 import { forbidden } from '../object/api-error.js';
 import { setKey } from '../object/json.js';
 import type { JsonObject, KubeObject } from '../object/kube-object.js';
@@ -16,7 +16,7 @@ import type { Found, LookupAll } from './lookup.js';
 
 const limitRanges = { group: '', version: 'v1', plural: 'limitranges' };
 
-/** Containers times ranges, of which a turn of the event loop does so many. */
+/** The number of container and LimitRange pairs to process before yielding to the event loop. */
 const effortPerStep = 500;
 
 export function limitRanger(lookAll: LookupAll): AdmissionPlugin {
@@ -60,7 +60,10 @@ export function limitRanger(lookAll: LookupAll): AdmissionPlugin {
   };
 }
 
-/** What a Pod's containers ask for changes by its /resize alone; what is on its way out is left alone. */
+/**
+ * Returns true if LimitRanges apply to the request. A Pod's resources change only through /resize,
+ * and objects that are being deleted are exempt.
+ */
 function isLimited({ resource, operation, subresource, oldObject }: AdmissionRequest): boolean {
   if (resource.group !== '' || oldObject?.metadata.deletionTimestamp !== undefined) return false;
   if (resource.plural === 'pods')
@@ -80,11 +83,12 @@ const isOf =
 
 const annotation = 'kubernetes.io/limit-ranger';
 
-/** Tells in an annotation what it has set. */
+/** Applies the default requests and limits, and records them in an annotation. */
 function fillContainers(pod: KubeObject, limits: readonly JsonObject[]): void {
   const defaults = limits.filter(isOf('Container'));
   const byDefault = (list: string): JsonObject =>
-    Object.assign({}, ...defaults.map((limit) => child(limit, list) ?? {})) as JsonObject; // as: resource lists
+    // Safe because every source is a ResourceList.
+    Object.assign({}, ...defaults.map((limit) => child(limit, list) ?? {})) as JsonObject;
   const given = { requests: byDefault('defaultRequest'), limits: byDefault('default') };
   const set: string[] = [];
   for (const [list, what] of containerLists)
@@ -95,7 +99,7 @@ function fillContainers(pod: KubeObject, limits: readonly JsonObject[]): void {
         if (names.length > 0) set.push(`${names.join(', ')} ${kind.slice(0, -1)} for ${whose}`);
       }
   if (set.length === 0) return;
-  // A Pod that speaks for itself as a whole asks for what its containers ask for now.
+  // Recompute the defaults of pod-level resources, which depend on the containers' resources.
   const spec = child(pod, 'spec');
   if (spec !== undefined) fillPodLevelResources(spec);
   const annotations = (pod.metadata.annotations ??= {});
@@ -107,7 +111,7 @@ const containerLists = [
   ['initContainers', 'init container'],
 ] as const;
 
-/** The names that were missing. */
+/** Adds the defaults that the container lacks and returns their resource names. */
 function addMissing(
   container: JsonObject,
   kind: 'requests' | 'limits',
@@ -148,11 +152,11 @@ type Amounts = ReadonlyMap<string, Quantity>;
 
 interface Asked {
   readonly requests: Amounts;
-  /** Undefined: what is asked for has no limits. */
+  /** Undefined for PVCs, whose limits are not checked. */
   readonly limits: Amounts | undefined;
 }
 
-/** What a limit of this type is compared with. */
+/** Returns the requests and limits that a LimitRange item of this type constrains. */
 function askedOf(plural: string, object: JsonObject, type: string): readonly Asked[] {
   if (plural === 'persistentvolumeclaims') {
     const requests = new Map(quantities(child(object, 'spec', 'resources', 'requests')));
@@ -172,7 +176,9 @@ function askedOf(plural: string, object: JsonObject, type: string): readonly Ask
 interface Rule {
   readonly list: 'min' | 'max' | 'maxLimitRequestRatio';
   readonly words: (name: string, type: string, bound: Quantity) => string;
-  /** The end of the sentence that `words` begin. */
+  /**
+   * Returns the rest of the message that `messagePrefix` starts, or undefined if the bound is met.
+   */
   readonly problem: (asked: Asked, name: string, bound: Quantity) => string | undefined;
 }
 
@@ -213,7 +219,7 @@ const rules: readonly Rule[] = [
     words: (name, type, bound) =>
       `${name} max limit to request ratio per ${type} is ${formatQuantity(bound)}`,
     problem: ({ requests, limits }, name, bound) => {
-      // Claims of storage have no limits to compare with.
+      // PVCs have no limits, so the ratio does not apply.
       if (limits === undefined) return undefined;
       const [request, limit] = [requests, limits].map((list) => thousandths(list.get(name)));
       if (!request) return ', but no request is specified or request is 0';

@@ -1,5 +1,6 @@
-// What plugins look up: objects in the watch caches, which costs no turn of the event loop. Only the store can say that there is
-// none. Whoever lets a write pass because of what it found guards the write with it (AdmissionRequest.guards).
+// Listers that let admission plugins read objects from the watch caches, usually synchronously. A
+// cache miss is confirmed against the store. A plugin that admits a write based on such an object
+// must add a precondition for it to `AdmissionRequest.guards`.
 import assert from 'node:assert/strict';
 import type { Catalog } from '../kinds/catalog.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
@@ -13,20 +14,24 @@ export interface LookedUpKind {
   readonly plural: string;
 }
 
-/** `path`: `namespace/name`, or `name` of what has no namespace. */
+/** Gets one object. `path` is `namespace/name`, or `name` for a cluster-scoped object. */
 export type Lookup = (
   kind: LookedUpKind,
   path: string,
 ) => StoredEntry | Promise<StoredEntry | undefined>;
 
-/** All of a kind, as they were at one revision. */
+/** All objects of a resource at one revision. */
 export interface Found {
   readonly entries: readonly StoredEntry[];
-  /** That nothing of the kind was written since. */
+  /**
+   * A precondition that fails if any object in the listed range was written after that revision.
+   */
   readonly unchanged: RangeCondition;
 }
 
-/** Of small kinds only. `namespace`: those in it. */
+/**
+ * Lists all objects of a resource, optionally in one namespace. Use it only for small collections.
+ */
 export type LookupAll = (kind: LookedUpKind, namespace?: string) => Found | Promise<Found>;
 
 export const lookupIn =
@@ -52,7 +57,10 @@ export function foundIn(cache: WatchCache, namespace?: string): Found | Promise<
 export const prefixIn = ({ kind }: WatchCache, namespace: string | undefined): string =>
   kind.prefix + (namespace === undefined ? '' : `${namespace}/`);
 
-/** As many of a namespace as somebody waits for, one after the other; others have their turns between them. */
+/**
+ * Iterates over up to `maxIteratedObjects` objects in a namespace, yielding to the event loop
+ * periodically.
+ */
 export type LookupIn = (kind: LookedUpKind, namespace: string) => AsyncGenerator<KubeObject>;
 
 const lookedAtMax = 3_000;
@@ -77,7 +85,7 @@ function cacheOf(
   return caches.for(resource);
 }
 
-/** What is read of an object, once for each time that it is written. */
+/** Memoizes `read` per stored entry, so that it runs once for each revision of an object. */
 export function readOnce<T>(read: (object: KubeObject) => T): (entry: StoredEntry) => T {
   const known = new WeakMap<StoredEntry, { readonly value: T }>();
   return (entry) => {

@@ -1,4 +1,4 @@
-// matchConditions: a request that one of them is false for is none of this webhook's or policy's business.
+// Compiles and evaluates matchConditions. A webhook or policy is skipped if any of them is false.
 import { compileCondition } from '../cel/admission-variables.js';
 import type { Compiled } from '../cel/kubernetes.js';
 import { Pace } from '../cel/pace.js';
@@ -14,7 +14,7 @@ export interface Condition {
   readonly program: Compiled | string;
 }
 
-/** `from`: a webhook, or a policy's spec. */
+/** `from` is a webhook or the spec of a policy. */
 export function* readConditions(from: JsonObject): Steps<readonly Condition[]> {
   const conditions: Condition[] = [];
   const pace = new Pace();
@@ -30,7 +30,10 @@ export function* readConditions(from: JsonObject): Steps<readonly Condition[]> {
   return conditions;
 }
 
-/** A text: one could not be evaluated, and none was false. */
+/**
+ * Returns whether all conditions are true, or an error message if one failed to evaluate and none
+ * was false.
+ */
 export async function holdConditions(
   conditions: readonly Condition[],
   values: Values,

@@ -1,5 +1,6 @@
-// Which requests a webhook or a policy is asked about: by operation, group, version and resource, by the labels of the object and of its
-// namespace. With matchPolicy Equivalent a rule for one version of a resource holds for its others, too.
+// Matches requests against the rules, objectSelector and namespaceSelector of a webhook or policy.
+// With `matchPolicy: Equivalent`, a rule for one version of a resource also matches its other
+// versions.
 import { labelSelectorFrom, type LabelSelector } from '../object/selectors.js';
 import {
   isJsonObject,
@@ -39,7 +40,7 @@ const ruleOf = (rule: JsonObject): MatchRule => ({
 
 const selectorOf = (value: Json | undefined): LabelSelector => labelSelectorFrom(value ?? {});
 
-/** `rules`: the field that has them. */
+/** `rules` is the name of the field that holds the rules. */
 export const readMatching = (from: JsonObject, rules: string): Matching => ({
   rules: children(from, rules).map(ruleOf),
   excluded: children(from, 'excludeResourceRules').map(ruleOf),
@@ -51,7 +52,10 @@ export const readMatching = (from: JsonObject, rules: string): Matching => ({
 const has = (names: ReadonlySet<string>, name: string): boolean =>
   names.has('*') || names.has(name);
 
-/** Of webhooks and policies nobody is asked: one that refuses its own removal could never be mended. */
+/**
+ * Webhook configurations and policies are exempt from webhooks and policies. Otherwise one that
+ * rejected its own removal could never be fixed.
+ */
 export const isAboutAdmission = ({ group }: Resource): boolean =>
   group === 'admissionregistration.k8s.io';
 
@@ -71,7 +75,10 @@ function fits(
   return hasResource(rule.resources, resource.plural, subresource);
 }
 
-/** `pods`, `pods/status`, `pods/*`, `*`/`status`, `*` (no subresource) and `*`/`*`. */
+/**
+ * Matches `resource` and `resource/subresource` patterns, in which either part may be `*`. A lone
+ * `*` does not match subresources.
+ */
 function hasResource(
   names: ReadonlySet<string>,
   plural: string,
@@ -86,7 +93,7 @@ function hasResource(
   );
 }
 
-/** The resource as the rule names it: another version perhaps. Undefined: it is not asked. */
+/** Returns the resource in the version that a rule matches, or undefined if no rule matches. */
 export function matchedResource(
   { rules, excluded, isExact }: Matching,
   request: AdmissionRequest,
@@ -111,14 +118,15 @@ export function hasLabels(
   { operation, object, oldObject }: AdmissionRequest,
 ): boolean {
   if (objects.empty) return true;
-  // The options of a connection have no labels, nor could they.
+  // The options object of a CONNECT request cannot have labels.
   if (operation === 'CONNECT') return false;
   return [object, oldObject].some((each) => each !== undefined && objects.matches(labelsOf(each)));
 }
 
 /**
- * Of a namespace itself its own labels count; what has none is always meant. Who writes to its status or finalizers is judged by those that
- * it has, and not by those that he sends: he may have a right to no more.
+ * Evaluates the namespaceSelector. A Namespace is matched by its own labels, and other
+ * cluster-scoped objects always match. Writes to a Namespace's subresources use the stored labels,
+ * because the client may not be authorized to change labels.
  */
 export async function isInNamespaces(
   { namespaces }: Matching,

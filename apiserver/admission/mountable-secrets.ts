@@ -1,5 +1,6 @@
-// Which Secrets a Pod may name. An account with the annotation kubernetes.io/enforce-mountable-secrets lets its Pods use only those
-// that it lists itself; what a kubelet runs by itself may use none.
+// Checks which Secrets a Pod references. A ServiceAccount with the annotation
+// kubernetes.io/enforce-mountable-secrets limits its Pods to the Secrets that it lists. Mirror Pods
+// may reference none.
 import { children, isSet, text } from '../kinds/rules/fields.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../object/kube-object.js';
 
@@ -14,7 +15,10 @@ const kinds: Readonly<Record<string, string>> = {
   ephemeralContainers: 'ephemeral container',
 };
 
-/** What the account does not allow, as the end of a refusal; undefined: nothing. `lists`: of containers. */
+/**
+ * Returns an error message for the first Secret that the ServiceAccount does not allow, or
+ * undefined. `lists` names the container lists to check.
+ */
 export function secretNotAllowed(
   account: KubeObject,
   spec: JsonObject,
@@ -64,7 +68,7 @@ function* usesOf(spec: JsonObject, lists: readonly string[]): Generator<Use> {
   }
 }
 
-/** Whether anything in a Pod names a Secret. */
+/** Returns true if the Pod spec references any Secret. */
 export function namesSecrets(spec: JsonObject): boolean {
   if (children(spec, 'imagePullSecrets').length > 0) return true;
   for (const _use of usesOf(spec, Object.keys(kinds))) return true;

@@ -1,5 +1,6 @@
-// NamespaceLifecycle: nothing is written into a namespace that does not exist, nothing new into one that is
-// being deleted, and the three namespaces every client relies on stay. A creation holds its namespace until it is done.
+// The NamespaceLifecycle plugin. Rejects writes to a namespace that does not exist, creates in a
+// terminating namespace, and deletion of the immortal namespaces. A create commits only if its
+// namespace is still unchanged.
 import { forbidden, notFound } from '../object/api-error.js';
 import type { Resource } from '../kinds/resource.js';
 import { unchanged } from '../storage/guarded-write.js';

@@ -1,8 +1,8 @@
-// What most plugins begin with: is this a write of the kind that they are for?
+// A helper with which plugins select the requests that they handle.
 import type { KubeObject } from '../object/kube-object.js';
 import type { AdmissionRequest, Operation } from './chain.js';
 
-/** The object, if it is one of these, itself and not through a subresource. */
+/** Returns the request's object if the resource and operation match and there is no subresource. */
 export function objectOf(
   request: AdmissionRequest,
   group: string,

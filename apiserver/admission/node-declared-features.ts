@@ -1,5 +1,5 @@
-// NodeDeclaredFeatureValidator: a Pod on a node gets no change that the node's kubelet does not know how to make. What it knows, the
-// kubelet writes to the node's status.
+// The NodeDeclaredFeatureValidator plugin. Rejects an update of a bound Pod that needs a feature
+// which the kubelet has not listed in its Node's status.declaredFeatures.
 import { child, children, sameMeaning, text, texts } from '../kinds/rules/fields.js';
 import { quote } from '../object/api-error.js';
 import type { KubeObject } from '../object/kube-object.js';
@@ -9,7 +9,7 @@ import { refusal } from './refusal.js';
 
 const nodes = { group: '', version: 'v1', plural: 'nodes' };
 
-/** Whether a change needs the feature. */
+/** For each feature, a predicate that reports whether a Pod update requires it. */
 const features: Readonly<Record<string, (next: KubeObject, old: KubeObject) => boolean>> = {
   InPlacePodLevelResourcesVerticalScaling: (next, old) =>
     !sameMeaning(child(next, 'spec')?.['resources'], child(old, 'spec')?.['resources']),

@@ -1,4 +1,5 @@
-// AlwaysPullImages: nobody runs an image that he could not fetch himself, only because it is on the node already.
+// The AlwaysPullImages plugin. Forces the pull policy to Always, so that a Pod cannot use an image
+// that is cached on the node without credentials to pull it.
 import { child, children, text } from '../../kinds/rules/fields.js';
 import { quote } from '../../object/api-error.js';
 import type { JsonObject, KubeObject } from '../../object/kube-object.js';
@@ -23,7 +24,7 @@ export const alwaysPullImages = (): AdmissionPlugin => ({
   },
 });
 
-/** Undefined: it is no Pod, or a change that brings no image. */
+/** Returns the Pod, or undefined for other resources and for updates that add no new image. */
 function podOf(request: AdmissionRequest): KubeObject | undefined {
   const pod = objectOf(request, '', 'pods', ['CREATE', 'UPDATE']);
   if (pod === undefined || request.oldObject === undefined) return pod;
@@ -36,7 +37,7 @@ function podOf(request: AdmissionRequest): KubeObject | undefined {
 interface Policy {
   readonly holder: JsonObject;
   readonly field: string;
-  /** Where the holder is: `spec.volumes[0].image.` */
+  /** With `index` and `pathPrefix`, gives the path of `holder`, such as `spec.volumes[0].image.` */
   readonly list: string;
   readonly index: number;
   readonly below: '' | 'image.';

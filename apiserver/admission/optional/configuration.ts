@@ -1,7 +1,10 @@
-// What --admission-control-config-file says of one plugin.
+// Checks a plugin's section of --admission-control-config-file.
 import type { JsonObject } from '../../object/kube-object.js';
 
-/** Throws an Error if it is something else. Undefined: the file says nothing of the plugin. */
+/**
+ * Throws if the configuration has the wrong kind or apiVersion. A missing configuration is
+ * accepted.
+ */
 export function expectConfiguration(
   configuration: JsonObject | undefined,
   versions: readonly string[],

@@ -1,5 +1,5 @@
-// DenyServiceExternalIPs: who may write Services cannot draw others' traffic to himself (CVE-2020-8554). Addresses that one has
-// stay.
+// The DenyServiceExternalIPs plugin. Rejects new externalIPs, with which a user who can write
+// Services could intercept traffic (CVE-2020-8554). Existing addresses may stay.
 import { texts } from '../../kinds/rules/fields.js';
 import type { AdmissionPlugin } from '../chain.js';
 import { objectOf } from '../new-object.js';

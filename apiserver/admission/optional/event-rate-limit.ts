@@ -1,5 +1,5 @@
-// EventRateLimit: Events come as often as the configuration allows, for the whole server, or for each namespace, user, or source and
-// object. More are a 429: whoever records them drops or delays them.
+// The EventRateLimit plugin. Limits the rate of Event writes per server, namespace, user, or source
+// and object. Excess requests get 429, and the event recorder drops or delays them.
 import { children, integer, text } from '../../kinds/rules/fields.js';
 import { ApiError } from '../../object/api-error.js';
 import type { JsonObject } from '../../object/kube-object.js';
@@ -51,7 +51,7 @@ function limitOf(limit: JsonObject, index: number) {
   const keyOf = Object.hasOwn(keys, type) ? keys[type] : undefined;
   const [perSecond, burst, cacheSize] = ['qps', 'burst', 'cacheSize'].map((field) =>
     integer(limit, field),
-  ) as [number, number, number]; // as: one for each name
+  ) as [number, number, number]; // Safe because three field names are mapped.
   const at = `limits[${index}]`;
   if (keyOf === undefined)
     throw new Error(`${at}.type: expected one of ${Object.keys(keys).join(', ')}`);

@@ -1,4 +1,5 @@
-// ExtendedResourceToleration: nodes with special devices are tainted with the device's name, and who asks for the device may go there.
+// The ExtendedResourceToleration plugin. Nodes with special devices are tainted with the extended
+// resource's name, and a Pod that requests the resource gets the matching toleration.
 import { child, children, ensure, text } from '../../kinds/rules/fields.js';
 import { isExtended } from '../../kinds/rules/resource-names.js';
 import type { JsonObject } from '../../object/kube-object.js';
@@ -22,7 +23,9 @@ export const extendedResourceToleration = (): AdmissionPlugin => ({
 
 const effect = 'NoSchedule';
 
-/** What says the same for a while only is replaced. */
+/**
+ * Adds a toleration for each resource. An equivalent toleration with tolerationSeconds is replaced.
+ */
 function withDevices(
   tolerations: readonly JsonObject[],
   devices: ReadonlySet<string>,

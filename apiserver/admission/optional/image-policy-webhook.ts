@@ -1,4 +1,5 @@
-// ImagePolicyWebhook: a program elsewhere says whether the images of a Pod may run here. What it has said counts for a while.
+// The ImagePolicyWebhook plugin. Sends an ImageReview to a backend that decides whether a Pod's
+// images are allowed, and caches the decision.
 import { child, children, flag, integer, text, textMap } from '../../kinds/rules/fields.js';
 import { stringifyJson } from '../../object/json.js';
 import type { Json, JsonObject } from '../../object/kube-object.js';
@@ -30,7 +31,9 @@ const kind = { kind: asked.kind, apiVersion: `${asked.group}/${asked.version}` }
 const auditPrefix = 'imagepolicywebhook.image-policy.k8s.io/';
 const timeoutMs = 30_000;
 
-/** `configuration`: with the field `imagePolicy`. Throws an Error that says what is wrong. */
+/**
+ * Creates the plugin from the `imagePolicy` field of `configuration`. Throws if that is invalid.
+ */
 export function imagePolicyWebhook(
   { client, clock, place }: ImagePolicyParts,
   configuration: JsonObject | undefined,
@@ -72,7 +75,7 @@ export function imagePolicyWebhook(
   };
 }
 
-/** Nobody could be asked. */
+/** Handles a failed webhook call, applying `defaultAllow` where it is safe to fail open. */
 function withoutVerdict(request: AdmissionRequest, error: unknown, isAllowed: boolean): Verdict {
   if (isTurnedAway(error)) throw error;
   if (isAllowed && !isTooMuch(error))
@@ -80,7 +83,7 @@ function withoutVerdict(request: AdmissionRequest, error: unknown, isAllowed: bo
   throw refusal(request, error instanceof Error ? error.message : String(error));
 }
 
-/** Undefined: it is about no images. */
+/** Builds the ImageReview spec, or returns undefined if the request does not set Pod images. */
 function questionOf({
   resource,
   subresource,
@@ -117,7 +120,9 @@ function verdictOf(given: Json): Verdict {
 
 const longestMs = 30 * 60 * 1000;
 
-/** 0 means the usual, and -1 not at all. */
+/**
+ * Reads a duration in milliseconds. A value of 0 selects the default, and -1 disables the setting.
+ */
 function msOf(
   policy: JsonObject | undefined,
   field: string,

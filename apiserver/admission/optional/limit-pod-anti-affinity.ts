@@ -1,4 +1,5 @@
-// LimitPodHardAntiAffinityTopology: a Pod may keep others off its node, but not off a zone.
+// The LimitPodHardAntiAffinityTopology plugin. Required Pod anti-affinity may use only the hostname
+// topology key, so that a Pod cannot exclude others from a whole zone.
 import { children, text } from '../../kinds/rules/fields.js';
 import type { AdmissionPlugin } from '../chain.js';
 import { objectOf } from '../new-object.js';

@@ -1,4 +1,5 @@
-// NamespaceExists: nothing is written or deleted in a namespace that is not there. NamespaceLifecycle lets deletions pass.
+// The NamespaceExists plugin. Rejects writes to a namespace that does not exist. Unlike
+// NamespaceLifecycle, it also rejects deletes.
 import { notFound } from '../../object/api-error.js';
 import type { AdmissionPlugin } from '../chain.js';
 import type { Lookup } from '../lookup.js';

@@ -1,4 +1,4 @@
-// NamespaceAutoProvision: what is created in a namespace that is not there makes the namespace, too.
+// The NamespaceAutoProvision plugin. Creates a missing namespace when an object is created in it.
 import { ApiError } from '../../object/api-error.js';
 import type { LocalClient } from '../../object/local-client.js';
 import type { AdmissionPlugin } from '../chain.js';

@@ -1,5 +1,6 @@
-// The plugins that run only when --enable-admission-plugins names them, as in kube-apiserver: a new one is its file and a row. This file
-// is loaded when one of them is wanted. What the configuration file says of a plugin is given to it; it throws an Error if that is wrong.
+// The plugins that are off unless --enable-admission-plugins names them, as in kube-apiserver. This
+// module is loaded only when one is enabled. Each factory receives the plugin's section of the
+// admission configuration and throws if it is invalid.
 import type { Catalog } from '../../kinds/catalog.js';
 import type { JsonObject } from '../../object/kube-object.js';
 import type { LocalClient } from '../../object/local-client.js';
@@ -24,10 +25,10 @@ import { podTolerationRestriction } from './pod-toleration-restriction.js';
 export interface OptionalParts extends LookingParts {
   readonly catalog: Catalog;
   readonly clock: Clock;
-  /** The server's own. */
+  /** The loopback client. */
   readonly client: () => LocalClient;
   readonly webhooks: WebhookClient;
-  /** Whom ImagePolicyWebhook asks; undefined: its configuration does not say. */
+  /** The backend of ImagePolicyWebhook, or undefined if none is configured. */
   readonly imagePolicy: WebhookPlace | undefined;
 }
 

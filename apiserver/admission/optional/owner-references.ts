@@ -1,5 +1,6 @@
-// OwnerReferencesPermissionEnforcement: who gives an object another owner lets others delete it, and who makes an owner wait for it holds
-// up the owner's end. Both take a right over the object in question.
+// The OwnerReferencesPermissionEnforcement plugin. Changing ownerReferences can get an object
+// garbage-collected, so it requires permission to delete the object. Setting blockOwnerDeletion
+// delays the owner's deletion, so it requires permission to update the owner's finalizers.
 import type { Authorizer } from '../../access/authorizer.js';
 import type { Catalog } from '../../kinds/catalog.js';
 import { quote } from '../../object/api-error.js';
@@ -10,7 +11,7 @@ import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { refusal } from '../refusal.js';
 
 type Owners = readonly OwnerReference[];
-/** Of the resource that a right is asked for. */
+/** The verb and resource of an authorization check. */
 interface Asked {
   readonly verb: 'delete' | 'update';
   readonly group: string;
@@ -38,7 +39,7 @@ export const ownerReferences = (authorizer: Authorizer, catalog: Catalog): Admis
       await demand(deletionOf(request), `cannot set an ownerRef on a resource you can't delete`);
     const held = newlyHeld(owners, before);
     if (held.length === 0) return;
-    // Who may hold anything needs no owner's kind to be known.
+    // A user who may update finalizers on all resources needs no mapping of the owner's kind.
     const { allowed } = await authorizer.authorize({
       ...{ user: request.user, verb: 'update', path: '' },
       resource: { ...anything, subresource: 'finalizers', namespace: '' },
@@ -67,7 +68,7 @@ const deletionOf = ({
   return { verb: 'delete', group, version, plural, subresource, namespace, name };
 };
 
-/** Owners that wait for the object now and did not before. */
+/** Returns the references on which blockOwnerDeletion is newly set. */
 function newlyHeld(owners: Owners, before: Owners): Owners {
   const holds = ({ blockOwnerDeletion }: OwnerReference): boolean => blockOwnerDeletion === true;
   const held = new Set(before.filter(holds).map(({ uid }) => uid));

@@ -1,5 +1,5 @@
-// PodNodeSelector: Pods of a namespace run on the nodes that the namespace's annotation names, and ask for no others than its
-// administrator allows.
+// The PodNodeSelector plugin. Merges the node selector in a namespace's annotation into its Pods,
+// and rejects selectors outside the namespace's configured allowlist.
 import { child, ensure, textMap } from '../../kinds/rules/fields.js';
 import { notFound, quote } from '../../object/api-error.js';
 import { ownValue, setKey } from '../../object/json.js';
@@ -17,7 +17,10 @@ type Labels = Readonly<Record<string, string>>;
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const annotation = 'scheduler.alpha.kubernetes.io/node-selector';
 
-/** The configuration has a selector for each namespace, and one for those without an annotation. */
+/**
+ * The configuration holds an allowlist per namespace, and a default selector for namespaces without
+ * the annotation.
+ */
 export function podNodeSelector(
   look: Lookup,
   configuration: JsonObject | undefined,
@@ -28,7 +31,7 @@ export function podNodeSelector(
       labelsOf(text),
     ]),
   );
-  /** Of the namespace; the Pod does not ask for anything else. */
+  /** Returns the namespace's node selector. Throws if the Pod's selector conflicts with it. */
   const wantedFor = async (request: AdmissionRequest, pod: KubeObject): Promise<Labels> => {
     const own = child(pod, 'spec', 'nodeSelector') ?? {};
     const wanted = await selectorOf(request, look, selectors.get('clusterDefaultNodeSelector'));
@@ -82,7 +85,7 @@ async function selectorOf(
   }
 }
 
-/** `a=b,c=d`. Throws an Error that says what is wrong. */
+/** Parses a selector of the form `a=b,c=d`. Throws if it is invalid. */
 function labelsOf(text: string): Labels {
   const labels = new Map<string, string>();
   for (const part of text === '' ? [] : text.split(',')) {

@@ -1,5 +1,5 @@
-// PodTolerationRestriction: which tolerations the Pods of a namespace get, and which they may have. The namespace's annotations say so, or
-// else the configuration.
+// The PodTolerationRestriction plugin. Adds default tolerations to Pods and checks them against an
+// allowlist. Both come from the namespace's annotations, or else from the plugin configuration.
 import { children, ensure, isSet } from '../../kinds/rules/fields.js';
 import { qosClassOf } from '../../kinds/pod/pod-resources.js';
 import { notFound } from '../../object/api-error.js';
@@ -21,7 +21,7 @@ import { unexpected } from './unexpected.js';
 
 type Tolerations = readonly JsonObject[];
 
-/** Each may be compared with each. */
+/** Bounds the work, because tolerations are compared pairwise. */
 const tolerationsMax = 250;
 
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
@@ -31,7 +31,7 @@ const memoryPressure = {
   effect: 'NoSchedule',
 };
 
-/** Undefined: not said here. */
+/** A field is undefined if this source does not set it. */
 interface Said {
   readonly added: Tolerations | undefined;
   readonly allowed: Tolerations | undefined;
@@ -87,7 +87,7 @@ function podOf(request: AdmissionRequest): KubeObject | undefined {
   return pod;
 }
 
-/** Throws an Error when an annotation is no list of tolerations. */
+/** Reads the settings from a Namespace. Throws if an annotation is not a list of tolerations. */
 const saidBy = readOnce(({ metadata: { annotations = {} } }): Said => {
   const read = (name: string): Tolerations | undefined => {
     const text = annotations[`scheduler.alpha.kubernetes.io/${name}`];
@@ -114,7 +114,7 @@ const isToleration = (value: Json): value is JsonObject =>
     ([field, type]) => !isSet(value, field) || typeof value[field] === type,
   );
 
-/** What nobody adds to stays as it was written, however often it says the same. */
+/** Merges in the default tolerations. If there are none, the Pod's list keeps any duplicates. */
 function add(pod: KubeObject, added: Tolerations): void {
   const spec = ensure(pod, 'spec');
   const all = [...added, ...(qosClassOf(spec) === 'BestEffort' ? [] : [memoryPressure])];

@@ -1,5 +1,5 @@
-// TokenBuckets: how often something may happen, for each key by itself: `burst` times at once, and `perSecond` in the long run.
-// Of more keys than it may keep, the one longest unused is forgotten, and starts anew.
+// A token-bucket rate limiter per key, with capacity `burst` and refill rate `perSecond`. Beyond
+// `maxKeys` keys, the least recently used bucket is evicted and starts full when it is next used.
 import { createHash } from 'node:crypto';
 
 export interface Rate {
@@ -21,14 +21,14 @@ export class TokenBuckets {
     this.#rate = rate;
   }
 
-  /** False: too often. */
+  /** Takes one token. Returns false if the key has exceeded its rate. */
   take(asked: string, nowMs: number): boolean {
     const key = shortened(asked);
     const { perSecond, burst, keysMax } = this.#rate;
     const { left, atMs } = this.#buckets.get(key) ?? { left: burst, atMs: nowMs };
     const filled = Math.min(burst, left + (Math.max(0, nowMs - atMs) / 1000) * perSecond);
     const isLeft = filled >= 1;
-    this.#buckets.delete(key); // the latest come last
+    this.#buckets.delete(key); // Reinsert to keep the map in LRU order.
     this.#buckets.set(key, { left: isLeft ? filled - 1 : filled, atMs: nowMs });
     const [oldest] = this.#buckets.keys();
     if (this.#buckets.size > keysMax && oldest !== undefined) this.#buckets.delete(oldest);
@@ -36,6 +36,6 @@ export class TokenBuckets {
   }
 }
 
-/** A key may be as long as a request. */
+/** Hashes long keys, because a key can be as large as a request body. */
 const shortened = (key: string): string =>
   key.length < 200 ? key : createHash('sha256').update(key).digest('base64');

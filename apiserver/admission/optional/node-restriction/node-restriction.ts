@@ -1,5 +1,6 @@
-// NodeRestriction: a kubelet changes its own Node and the Pods on it, and nothing that would bring it others' work or secrets. What it
-// may read is the Node authorizer's to say (access/node/). One file for each group of rules: pods.ts, objects.ts, tokens.ts.
+// The NodeRestriction plugin. A kubelet may modify only its own Node and the Pods bound to it, and
+// not in ways that would attract other workloads or expose Secrets. The Node authorizer restricts
+// what it may read.
 import { nodeOf } from '../../../access/node/identity.js';
 import { qualifiedName, quote } from '../../../object/api-error.js';
 import type { AdmissionPlugin } from '../../chain.js';

@@ -1,11 +1,12 @@
-// What a node may do with Nodes: make and change its own, but not those parts of it that choose which Pods run there.
+// NodeRestriction rules for Nodes. A kubelet may create and update its own Node, except for the
+// fields that steer which Pods are scheduled there.
 import { isSet, sameMeaning, valueAt } from '../../../kinds/rules/fields.js';
 import { quote } from '../../../object/api-error.js';
 import type { Asked } from './rule.js';
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Kubernetes' own labels that kubelets set. */
+/** The labels in Kubernetes' reserved domains that a kubelet may set. */
 const ownLabels = new Set([
   'kubernetes.io/hostname',
   'topology.kubernetes.io/zone',
@@ -54,13 +55,16 @@ export function checkNode({ request, node, no }: Asked): void {
   );
 }
 
-/** Those that were changed and are not a node's to change. */
+/** Returns the changed labels that a kubelet may not modify. */
 const foreignLabels = (now: Labels, before: Labels): readonly string[] =>
   [...new Set([...Object.keys(now), ...Object.keys(before)])]
     .filter((key) => now[key] !== before[key] && isForeign(key))
     .sort();
 
-/** `node-restriction.kubernetes.io/` is there for administrators; of Kubernetes' names a node has few. */
+/**
+ * The `node-restriction.kubernetes.io` domain is reserved for administrators. In the other
+ * Kubernetes domains, a kubelet may set only a few labels.
+ */
 function isForeign(key: string): boolean {
   const domain = key.includes('/') ? key.slice(0, key.indexOf('/')) : '';
   const isIn = (...domains: readonly string[]): boolean =>

@@ -1,4 +1,4 @@
-// What else a node writes: how far its volumes have grown, that it is alive, its drivers and devices, and requests for its certificates.
+// NodeRestriction rules for Leases, CSINodes, ResourceSlices, CSRs and PVC status.
 import { difference } from '../../../kinds/rules/difference.js';
 import { child, text } from '../../../kinds/rules/fields.js';
 import { kubeletClient } from '../../../kinds/rules/signer-name.js';
@@ -25,7 +25,7 @@ export function checkCsiNode(asked: Asked): void {
     throw asked.no('can only access CSINode with the same name as the requesting node');
 }
 
-/** Changes are the authorizer's: the name of the node stays as it is. */
+/** Updates are left to the Node authorizer, because spec.nodeName is immutable. */
 export function checkSlice({ request, node, no }: Asked): void {
   const { operation, object, oldObject } = request;
   if (operation === 'UPDATE') return;
@@ -48,7 +48,7 @@ export function checkRequest({ request, node, no }: Asked): void {
     throw no(`can only create a node CSR with CN=system:node:${node}`);
 }
 
-/** How large a claim's volume is now, and what a kubelet says of it. */
+/** The PVC status fields that a kubelet updates when it expands a volume. */
 const claimStatus = ['capacity', 'conditions', 'allocatedResourceStatuses', 'allocatedResources'];
 
 export function checkClaim({ request, node, no }: Asked): void {

@@ -1,5 +1,5 @@
-// What a node may do with Pods: show those that it runs by itself, as mirrors that need nothing of the API; report on its own, end and
-// evict them.
+// NodeRestriction rules for Pods. A kubelet may create mirror Pods that reference no API objects,
+// and may update the status of, delete and evict the Pods bound to it.
 import { isMirror, mirrorAnnotation } from '../../../kinds/pod/annotations.js';
 import { referencesOf } from '../../../kinds/pod/references.js';
 import { children, isSet, sameMeaning, text, valueAt } from '../../../kinds/rules/fields.js';
@@ -36,7 +36,7 @@ const checkDeletion: Rule = ({ request, node, no }) => {
     throw no(`node ${quote(node)} can only delete pods with spec.nodeName set to itself`);
 };
 
-/** What is not a node's to say, and how its refusal names that. */
+/** The fields that a kubelet may not change through pods/status, with the error text for each. */
 const foreign = [
   { path: ['metadata', 'labels'], why: 'update labels through pod status' },
   { path: ['status', 'resourceClaimStatuses'], why: 'update resource claim statues' },
@@ -86,7 +86,7 @@ const rules: Readonly<Record<string, Partial<Record<Operation, Rule>>>> = {
   eviction: { CREATE: checkEviction },
 };
 
-/** Why it is no mirror of a Pod on this node. */
+/** Returns an error message if the Pod is not a valid mirror Pod for this node. */
 function strangeness(pod: KubeObject, node: string): string | undefined {
   const who = `node ${quote(node)}`;
   const { ownerReferences: owners = [] } = pod.metadata;
@@ -129,7 +129,7 @@ const projectedNeeds: Readonly<Record<string, string>> = {
   secret: 'secrets (via projected volumes)',
 };
 
-/** What of the API it cannot run without. */
+/** Describes the first API object that the Pod references, if any. */
 function needOf(pod: KubeObject): string | undefined {
   const named = new Set<string>();
   referencesOf(pod, (plural) => named.add(plural));

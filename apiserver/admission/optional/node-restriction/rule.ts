@@ -1,4 +1,4 @@
-// What each rule of NodeRestriction is given.
+// Types and helpers shared by the NodeRestriction rules.
 import type { Authorizer } from '../../../access/authorizer.js';
 import { notFound, type ApiError } from '../../../object/api-error.js';
 import type { StoredEntry } from '../../../storage/cache/entry.js';
@@ -12,16 +12,19 @@ export interface NodeParts {
 
 export interface Asked extends NodeParts {
   readonly request: AdmissionRequest;
-  /** Who asks. */
+  /** The name of the requesting node. */
   readonly node: string;
-  /** A refusal. */
+  /** Builds the Forbidden error for this request. */
   readonly no: (why: string) => ApiError;
 }
 
-/** Throws to refuse. */
+/** Throws to reject the request. */
 export type Rule = (asked: Asked) => Promise<void> | void;
 
-/** Throws a 404, which names the kind as kube-apiserver's caches do: `pod "a" not found`. `path`: `namespace/name`, or `name`. */
+/**
+ * Gets an object by `namespace/name` or `name`. The NotFound error uses the singular, as
+ * kube-apiserver's listers do: `pod "a" not found`.
+ */
 export async function found(
   { look }: Pick<NodeParts, 'look'>,
   plural: string,

@@ -1,4 +1,5 @@
-// Which tokens of service accounts a node may ask for: those of Pods that it runs, for audiences that these need.
+// NodeRestriction rules for TokenRequests. A kubelet may request ServiceAccount tokens only for
+// Pods bound to it, and only for audiences that those Pods need.
 import { ephemeralClaim } from '../../../kinds/pod/references.js';
 import { child, children, isSet, text, texts } from '../../../kinds/rules/fields.js';
 import { ApiError, quote } from '../../../object/api-error.js';
@@ -50,7 +51,7 @@ const hasToken = (pod: KubeObject, audience: string): boolean =>
     ),
   );
 
-/** Sources that are older than CSI, and the drivers that have taken them over. */
+/** In-tree volume sources and the CSI drivers that they have migrated to. */
 const successors = {
   awsElasticBlockStore: 'ebs.csi.aws.com',
   azureDisk: 'disk.csi.azure.com',
@@ -61,12 +62,15 @@ const successors = {
   vsphereVolume: 'csi.vsphere.vmware.com',
 };
 
-/** Of a Pod's volume, or of the `spec` of a PersistentVolume; '': it needs none. */
+/** Returns the CSI driver of a Pod volume or a PersistentVolume spec, or '' if it has none. */
 const driverOf = (source: JsonObject | undefined): string =>
   text(source, 'csi', 'driver') ||
   (Object.entries(successors).find(([older]) => isSet(source, older))?.[1] ?? '');
 
-/** Undefined: a driver of the Pod needs tokens for this audience. Else what could not be found while looking for one. */
+/**
+ * Returns undefined if one of the Pod's CSI drivers requests tokens for this audience. Otherwise
+ * returns the NotFound messages collected during the search.
+ */
 async function missingDrivers(
   asked: Asked,
   pod: KubeObject,
@@ -90,7 +94,7 @@ async function missingDrivers(
   return [...missing];
 }
 
-/** What the volume is made of, be it by way of a claim. */
+/** Returns the volume's source, resolving a PVC to the spec of its PersistentVolume. */
 async function sourceOf(
   asked: Asked,
   volume: JsonObject,
@@ -105,7 +109,7 @@ async function sourceOf(
   return child((await found(asked, 'persistentvolumes', bindsTo)).read(), 'spec');
 }
 
-/** An administrator may allow more, by the name of the audience. */
+/** Checks whether an administrator has granted the node this audience through the authorizer. */
 async function mayAsk({ request, authorizer }: Asked, audience: string): Promise<boolean> {
   const { user, name, namespace = '' } = request;
   const { allowed } = await authorizer.authorize({
