@@ -1,4 +1,5 @@
-// Types of what mutating policies make: `Object{spec: Object.spec{replicas: 3}}` of any fields, and `JSONPatch{op: "add", …}`.
+// The types that a MutatingAdmissionPolicy constructs: `Object{spec: Object.spec{replicas: 3}}`,
+// which accepts any field, and `JSONPatch{op: "add", …}`.
 import { types, type Type } from './check/types.js';
 import { overload, type Library } from './check/declarations.js';
 
@@ -22,7 +23,10 @@ export const mutationTypes = (name: string): Type | undefined => {
   return /^Object(?:\.[\w]+)*$/.test(name) ? openObject(name) : undefined;
 };
 
-/** For a name as a part of a path. replaceAll() takes seven times as long where there is much to replace. */
+/**
+ * Escapes a key for use in a JSON Pointer. Uses split and join, because replaceAll() is seven times
+ * slower when there are many matches.
+ */
 export const jsonPatch: Library = {
   'jsonpatch.escapeKey': [
     overload('jsonpatch_escapeKey_string', '(string) -> string', (key: string) =>

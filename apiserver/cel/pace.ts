@@ -1,10 +1,11 @@
-// Compiling takes a microsecond or more a character: whoever has many expressions pauses now and then (object/steps.ts).
+// Tells callers that compile many expressions when to yield to the event loop. Compilation takes at
+// least a microsecond per character.
 const charactersPerTurn = 4_000;
 
 export class Pace {
   #characters = 0;
 
-  /** After each expression: whether it is time for a pause. */
+  /** Call after each expression. Returns true if the caller should yield. */
   isOver(text: string): boolean {
     this.#characters += text.length;
     if (this.#characters < charactersPerTurn) return false;

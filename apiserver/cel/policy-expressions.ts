@@ -1,4 +1,5 @@
-// The expressions of a policy, compiled together: `variables.x` stands for the expression behind it, which may use those before it.
+// Compiles the expressions of an admission policy. Each entry of `variables` may reference those
+// declared before it.
 import type { JsonObject } from '../object/kube-object.js';
 import type { Steps } from '../object/steps.js';
 import { compileAs, policyVariables } from './admission-variables.js';
@@ -7,7 +8,7 @@ import { isSame, withParts } from './check/type-parts.js';
 import { compile, CompileError, type Compiled, type Declared } from './kubernetes.js';
 import { Pace } from './pace.js';
 
-/** A text says why it cannot be compiled. */
+/** A compiled expression, or its compilation error message. */
 export type Program = Compiled | string;
 
 export interface PolicyVariable {
@@ -19,7 +20,9 @@ export interface PolicyVariable {
 export interface PolicyExpressions {
   readonly variables: readonly PolicyVariable[];
   readonly compile: (text: string, wanted: Type) => Program;
-  /** For expressions that come to something else. */
+  /**
+   * The declarations, for compiling expressions that need a different check of their result type.
+   */
   readonly declared: Declared;
 }
 
@@ -37,17 +40,23 @@ function compiledOr(text: string, declared: Declared): Program {
   }
 }
 
-/** What a message says does not depend on who may do what. */
+/** Removes the `authorizer` variables, which message expressions may not use. */
 const withoutAuthorizer = (variables: Declared['variables']): Declared['variables'] =>
   Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith('authorizer')));
 
-/** Whoever uses a variable knows simple types, and lists and maps of these: of all else, and of what is wrong itself, nothing. */
+/**
+ * Returns the type that other expressions see for a variable. Simple types, and lists and maps of
+ * them, are preserved; everything else is `dyn`.
+ */
 function typeOfVariable(type: Type): Type {
   if (type.kind === 'simple') return type;
   return type.kind === 'list' || type.kind === 'map' ? withParts(type, typeOfVariable) : types.dyn;
 }
 
-/** `variables`: of its spec. `hasParams`: it has a paramKind. */
+/**
+ * Compiles a policy's `spec.variables` and returns the environment for its other expressions.
+ * `hasParams` is true if the policy has a `paramKind`.
+ */
 export function* policyExpressions(
   variables: readonly JsonObject[],
   hasParams: boolean,
@@ -63,7 +72,7 @@ export function* policyExpressions(
     ...more,
     variables: { ...policyVariables(hasParams), ...more.variables, variables: own },
   };
-  // What only mutations can make, such as `Object{}`, no variable can be.
+  // Variables cannot use the mutation types, such as `Object{}`.
   const ofVariables: Declared = { variables: declared.variables };
   const ofMessages = { ...declared, variables: withoutAuthorizer(declared.variables) };
   const made: PolicyVariable[] = [];
@@ -71,7 +80,7 @@ export function* policyExpressions(
   for (const variable of variables) {
     const [name, expression] = [textOf(variable, 'name'), textOf(variable, 'expression')];
     const program = compiledOr(expression, ofVariables);
-    // A blank one is none.
+    // An empty expression declares no variable.
     if (expression.trim() !== '')
       known.set(name, typeof program === 'string' ? types.dyn : typeOfVariable(program.type));
     made.push({ name, expression, program });
@@ -85,7 +94,9 @@ export function* policyExpressions(
   };
 }
 
-/** Of an audit annotation: null leaves it out. */
+/**
+ * Compiles an audit annotation's expression. It returns a string, or null to omit the annotation.
+ */
 export function annotationProgram(text: string, { declared }: PolicyExpressions): Program {
   const program = compiledOr(text, declared);
   if (typeof program === 'string') return program;
@@ -94,7 +105,7 @@ export function annotationProgram(text: string, { declared }: PolicyExpressions)
     : `must evaluate to one of [string null_type] but got ${shownType(program.type)}`;
 }
 
-/** A configuration is an `Object{…}`, a patch a list of `JSONPatch{…}`. */
+/** Compiles a mutation. An apply configuration returns `Object`; a JSON patch `list(JSONPatch)`. */
 export function mutationProgram(
   text: string,
   isPatch: boolean,

@@ -1,4 +1,4 @@
-// `"%s is %.2f".format([…])`: when it runs, and what can be said of it before. Read next: format-values.ts.
+// Implements `string.format`, as in `"%s is %.2f".format([…])`, and its compile-time validation.
 import { runtimeName, type Type } from '../check/types.js';
 import { Failure } from '../run/failure.js';
 import { typeOfValue } from '../run/fits.js';
@@ -10,7 +10,7 @@ const clause = /%(?:\.(\d+))?([^]?)/g;
 const precisionMax = 100;
 
 interface Clause {
-  /** Names of types; undefined: any that has a text. */
+  /** The names of the types that the clause accepts. If undefined, it accepts any type. */
   readonly takes?: readonly string[];
   readonly misfit: string;
   readonly show: (value: Value, precision: number | undefined) => Shown;
@@ -19,14 +19,16 @@ interface Clause {
 const inBase =
   (base: number) =>
   (value: Value): string =>
-    value instanceof Uint ? value.value.toString(base) : (value as bigint).toString(base); // as: `takes` says so
+    // Safe because `acceptedTypes` allows only int and uint here.
+    value instanceof Uint ? value.value.toString(base) : (value as bigint).toString(base);
 
 const hexadecimal = (value: Value): string =>
   typeof value === 'string' || value instanceof Uint8Array
-    ? Buffer.from(value as string).toString('hex') // as: both are taken
+    ? // Safe because Buffer.from accepts both strings and bytes.
+      Buffer.from(value as string).toString('hex')
     : inBase(16)(value);
 
-/** Texts that name what is no number are taken for it. */
+/** The strings that floating-point clauses accept as non-finite numbers. */
 const specials: ReadonlyMap<Value, number> = new Map([
   ['NaN', NaN],
   ['Infinity', Infinity],
@@ -87,7 +89,7 @@ const clauses: Readonly<Record<string, Clause>> = {
 const wrong = (misfit: string, type: string): Failure =>
   new Failure(`error during formatting: ${misfit}, was given ${type}`);
 
-/** Undefined: there is no such clause. */
+/** Returns the clause for a verb, or an error if the verb is missing or unknown. */
 const clauseOf = (verb: string): Clause | Failure => {
   if (verb === '') return new Failure('unexpected end of string');
   return (
@@ -123,7 +125,10 @@ export function format(pattern: string, values: readonly Value[]): Shown {
   return made + pattern.slice(from);
 }
 
-/** What is wrong before it runs; `at`: which argument, else it is the call. */
+/**
+ * Validates a format string against its argument types at compile time. In the result, `at` is the
+ * index of the offending argument; it is absent if the error concerns the whole call.
+ */
 export function formatMistake(
   pattern: string,
   given: readonly Type[],

@@ -1,4 +1,5 @@
-// Named formats of texts, and what is wrong with one: `format.dns1123Label().validate(name)`.
+// The Kubernetes CEL library of named string formats, such as
+// `format.dns1123Label().validate(name)`.
 import { checkName, isLabelValue, isQualifiedName, type NameKind } from '../../object/names.js';
 import { formatCheck } from '../../types/custom/custom-formats.js';
 import { overload, type Library, type Result } from '../check/declarations.js';
@@ -38,7 +39,7 @@ const checks: Readonly<Record<string, Check>> = {
   datetime: known('date-time', 'invalid datetime'),
 };
 
-/** How long Kubernetes takes the pattern behind each to be: costs go by it. */
+/** The regular expression length that Kubernetes assumes for each format when it computes cost. */
 const patternSizes: Readonly<Record<string, number>> = {
   ...{ dns1123Label: 30, dns1035Label: 30, dns1123LabelPrefix: 30, dns1035LabelPrefix: 30 },
   ...{ dns1123Subdomain: 60, dns1123SubdomainPrefix: 60, qualifiedName: 60, labelValue: 40 },

@@ -1,4 +1,5 @@
-// The libraries in the order in which their functions are tried.
+// All CEL libraries. The environment merges them in the order of this module's namespace object,
+// which is sorted by export name. That order decides which overload of a function is tried first.
 export { access, optionals } from './access.js';
 export { addresses } from './addresses.js';
 export { authorizer } from './authorizer.js';

@@ -1,4 +1,4 @@
-// Lists and sets.
+// The Kubernetes CEL list library, and cel-go's list and set extensions.
 import { overload, type Library, type Overload, type Result } from '../check/declarations.js';
 import { Items } from '../run/collections.js';
 import { compare, equal, type Ordered } from '../run/equal.js';
@@ -11,7 +11,7 @@ import { Duration, List, Uint, type Value } from '../run/values.js';
 
 const orderedTypes = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'];
 
-/** `run` is the same for all types that have an order. */
+/** Declares one overload per comparable item type, all with the same implementation. */
 const ofOrdered = (
   name: string,
   result: (type: string) => string,
@@ -25,7 +25,7 @@ const isSorted = (list: List): Result => {
   let before: Value | undefined;
   for (const item of list) {
     if (before !== undefined && (compare(before as Ordered, item as Ordered) ?? 1) > 0)
-      return false; // as: the signature says so
+      return false; // Safe because the signature allows only comparable items.
     before = item;
   }
   return true;
@@ -37,7 +37,7 @@ const extreme =
     let best: Value | undefined;
     for (const item of list)
       if (best === undefined || isBetter(compare(item as Ordered, best as Ordered) ?? 0))
-        best = item; // as: the signature says so
+        best = item; // Safe because the signature allows only comparable items.
     return best === undefined ? new Failure(`${name} called on empty list`) : best;
   };
 
@@ -61,7 +61,8 @@ function added(first: Value, second: Value): Result {
     const total = first.value + second.value;
     return isUint(total) ? new Uint(total) : uintOverflow;
   }
-  return int((first as bigint) + (second as bigint)); // as: what is left of the types that can be added
+  // Safe because int is the only remaining type that can be summed.
+  return int((first as bigint) + (second as bigint));
 }
 
 const zeros: Readonly<Record<string, Value>> = {
@@ -103,7 +104,7 @@ export const lists: Library = {
   lastIndexOf: [overload('list_a_last_index_of_int', 'list<A>.(A) -> int', lastIndexOf)],
 };
 
-/** Making a number takes less than looking at a value. */
+/** The number of integers that `lists.range` creates per unit of work. */
 const numbersPerLook = 4;
 
 const range = (size: bigint): Result => {
@@ -137,7 +138,7 @@ const flatten = (list: List, depth = 1n): Result => {
   return new Items(items);
 };
 
-/** Each compared with all before it: so many are compared in a turn's time. */
+/** Limits the quadratic comparison of non-primitive items to what fits in one time slice. */
 const comparedMax = 2000;
 
 const distinct = (list: List): Result => {
@@ -155,7 +156,8 @@ const distinct = (list: List): Result => {
 };
 
 function sortedBy(list: List, keys: List): Result {
-  const rows = [...list].map((item, index) => ({ item, key: keys.at(index) as Ordered })); // as: the signature says so
+  // Safe because the signature allows only comparable keys.
+  const rows = [...list].map((item, index) => ({ item, key: keys.at(index) as Ordered }));
   const isMixed = rows.some(({ key }) => typeof key !== typeof rows[0]?.key);
   if (isMixed) return new Failure('list elements must have the same type');
   rows.sort((first, second) => compare(first.key, second.key) ?? 0);

@@ -1,4 +1,4 @@
-// Regular expressions: what they find.
+// The Kubernetes CEL regex library: `find` and `findAll`.
 import { goPattern, PatternError } from '../../types/custom/go-pattern.js';
 import { overload, type Library, type Result } from '../check/declarations.js';
 import { Items } from '../run/collections.js';
@@ -15,7 +15,7 @@ function search(text: string, pattern: string, limit: number): readonly string[]
   }
 }
 
-/** In values that are looked at: a search that was given up took a turn. */
+/** The work units charged for an abandoned search, which has used a whole time slice. */
 const effortOfDearSearch = 50_000;
 const matchesPerLook = 2;
 

@@ -1,4 +1,4 @@
-// Quantities of resources, and versions by semver.
+// The Kubernetes CEL libraries for resource quantities and semantic versions.
 import {
   addQuantities,
   compareQuantities,
@@ -45,7 +45,7 @@ const asInteger = ({ quantity }: Amount): Result =>
 
 type Combine = (first: Quantity, second: Quantity) => Quantity;
 
-/** With another quantity, or a whole number. */
+/** Declares an arithmetic method that takes another quantity or an integer. */
 const combining = (id: string, combine: Combine): readonly Overload[] => [
   overload(
     `quantity_${id}`,
@@ -60,7 +60,7 @@ const combining = (id: string, combine: Combine): readonly Overload[] => [
   ),
 ];
 
-/** The same three for all that have an order of their own. */
+/** Declares `isGreaterThan`, `isLessThan` and `compareTo` for a comparable type. */
 const comparing = <T>(
   type: string,
   id: string,
@@ -145,7 +145,10 @@ const number = String.raw`(0|[1-9]\d*)`;
 const preparing = String.raw`(?:0|[1-9]\d*|\d*[a-zA-Z-][\da-zA-Z-]*)`;
 const afterNumbers = String.raw`(?:-(${preparing}(?:\.${preparing})*))?(?:\+[\da-zA-Z-]+(?:\.[\da-zA-Z-]+)*)?`;
 const exactShape = new RegExp(String.raw`^${number}\.${number}\.${number}${afterNumbers}$`);
-/** As people write them: `v1.02` is 1.2.0. What comes after the numbers needs all three. */
+/**
+ * The syntax accepted with normalization: `v1.02` is 1.2.0. A pre-release or build suffix requires
+ * all three numbers.
+ */
 const looseShape = new RegExp(String.raw`^v?(\d+)(?:\.(\d+)(?:\.(\d+)${afterNumbers})?)?$`);
 
 function readVersion(text: string, isLoose = false): Result {
@@ -159,7 +162,10 @@ function readVersion(text: string, isLoose = false): Result {
   return new Version({ numbers: [BigInt(major), BigInt(minor), BigInt(patch)], pre: ids });
 }
 
-/** Numbers have 64 bits. Most are settled by their length; a text may have a million digits. */
+/**
+ * Returns true for a numeric identifier above uint64. Checks the length first, because the string
+ * may have a million digits.
+ */
 function isTooLarge(id: string): boolean {
   const digits = /^\d+$/.test(id) ? id.replace(/^0+/, '') : '';
   return digits.length > 20 || (digits.length === 20 && BigInt(digits) >= 2n ** 64n);
@@ -173,7 +179,7 @@ function compareVersions({ parts: first }: Version, { parts: second }: Version):
     const found = order(number, second.numbers[index] ?? 0n);
     if (found !== 0) return found;
   }
-  // A version comes after all that prepared it.
+  // A release sorts after all of its pre-releases.
   if (first.pre.length === 0 || second.pre.length === 0)
     return Math.sign(second.pre.length - first.pre.length);
   for (const [index, name] of first.pre.entries()) {

@@ -1,8 +1,11 @@
-// Where a part of a text is. JavaScript's own search takes up to as many steps as both lengths multiplied; for long parts of long texts
-// this one takes as many as their sum (Knuth, Morris and Pratt).
+// Substring search in linear time. JavaScript's built-in search is O(n * m) in the worst case, so
+// large inputs use Knuth-Morris-Pratt instead.
 
 const stepsMax = 10_000_000;
-/** From the front it is fast with short parts, in any text: milliseconds for a megabyte. */
+/**
+ * The built-in forward search is always fast for needles up to this length: milliseconds per
+ * megabyte.
+ */
 const shortMax = 100;
 
 export function firstPlace(text: string, part: string, from = 0): number {
@@ -16,7 +19,7 @@ export function firstPlace(text: string, part: string, from = 0): number {
 
 export function lastPlace(text: string, part: string, from = text.length): number {
   if (text.length * part.length < stepsMax) return text.lastIndexOf(part, from);
-  // The same from behind.
+  // Runs the same search over both strings in reverse.
   const [textEnd, partEnd] = [text.length - 1, part.length - 1];
   const skipped = Math.max(0, text.length - part.length - from);
   const found = search(text.length, part.length, skipped, {
@@ -54,7 +57,7 @@ function search(textSize: number, partSize: number, from: number, { text, part }
   return -1;
 }
 
-/** For each beginning of the part: how much of it is also its end. */
+/** Builds the KMP failure table: the length of the longest proper border of each prefix. */
 function bordersOf(size: number, part: (index: number) => number): Int32Array {
   const borders = new Int32Array(size);
   let matched = 0;

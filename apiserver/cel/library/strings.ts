@@ -1,4 +1,5 @@
-// More of texts. Places are counted in characters; most texts are plain, and are not taken apart for that.
+// cel-go's string extensions. Indexes count code points; strings without surrogate pairs take a
+// fast path.
 import { overload, type Library, type Result } from '../check/declarations.js';
 import { Items } from '../run/collections.js';
 import { Failure } from '../run/failure.js';
@@ -11,7 +12,7 @@ import { firstPlace, lastPlace, piecesOf } from './search.js';
 const outOfRange = (index: bigint): Failure => new Failure(`index out of range: ${index}`);
 
 const isPlain = (text: string): boolean => textSize(text) === text.length;
-/** From a place in characters to one in JavaScript's units, and back. */
+/** Converts a code point index to a UTF-16 index. `toCodePointIndex` is the inverse. */
 const unitsBefore = (text: string, characters: number): number =>
   isPlain(text) ? characters : Array.from(text).slice(0, characters).join('').length;
 const charactersBefore = (text: string, units: number): bigint =>
@@ -50,7 +51,7 @@ const substringTo = (text: string, start: bigint, end: bigint, size: bigint): Re
 
 const replace = (text: string, part: string, by: string, limit = -1n): Result => {
   if (limit === 0n) return text;
-  // Nothing is between all characters, and at both ends.
+  // An empty search string matches between all characters and at both ends.
   const pieces = part === '' ? ['', ...Array.from(text), ''] : piecesOf(text, part);
   const count = limit < 0n ? pieces.length - 1 : Math.min(Number(limit), pieces.length - 1);
   checkCharacters(text.length + count * by.length);
@@ -85,9 +86,12 @@ const join = (list: List, separator = ''): Result => {
   return pieces.join(separator);
 };
 
-/** Go's blanks, which are not those of JavaScript's trim(). */
+/** Go's whitespace characters, which differ from those of JavaScript's trim(). */
 const blanks = '\\t-\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000';
-/** From the first that is no blank to the last. An expression for blanks at the end would begin anew at each in the middle. */
+/**
+ * Matches from the first non-whitespace character to the last. A pattern for trailing whitespace
+ * would be quadratic, because it restarts at every inner space.
+ */
 const inner = new RegExp(`[^${blanks}](?:.*[^${blanks}])?`, 's');
 const trim = (text: string): string => inner.exec(text)?.[0] ?? '';
 

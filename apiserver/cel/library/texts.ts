@@ -1,4 +1,4 @@
-// What texts can be asked by CEL itself; more is in strings.ts.
+// The string functions of the CEL standard library.
 import { goPattern, PatternError } from '../../types/custom/go-pattern.js';
 import { overload, type Library, type Result } from '../check/declarations.js';
 import { Failure } from '../run/failure.js';

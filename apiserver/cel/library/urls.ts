@@ -1,4 +1,4 @@
-// URLs in expressions. Read next: url-parts.ts.
+// The Kubernetes CEL library for URLs.
 import { overload, type Library, type Result } from '../check/declarations.js';
 import { abstract } from '../check/types.js';
 import { Entries, Items } from '../run/collections.js';
@@ -31,7 +31,7 @@ const url = (text: string): Result => {
 const hostname = (host: string): string => host.replace(/:\d*$/, '').replace(/^\[(.*)\]$/, '$1');
 const port = (host: string): string => /:(\d*)$/.exec(host)?.[1] ?? '';
 
-/** As in Go: what a path may hold stays, all else is escaped. */
+/** Escapes a path as Go does: characters that are valid in a path stay unchanged. */
 function escaped(path: string): string {
   look(path.length / charactersPerLook);
   return encodeURI(path)
@@ -76,7 +76,7 @@ export const urls: Library = {
     overload(
       'is_url_string',
       '(string) -> bool',
-      // Its cost does not go by the text's length, as that of url() does.
+      // Charged as work because, unlike url(), its cost does not depend on the string's length.
       (text: string) => {
         look(text.length / charactersPerLook);
         return typeof readUrl(text) !== 'string';

@@ -1,4 +1,5 @@
-// Calls. Those that need not look at all their arguments are written out here; others are found in the tables of libraries.
+// Compiles function calls. Short-circuiting operators are implemented here; all other functions
+// come from the libraries.
 import type { Implementation, Overload, Result } from '../check/declarations.js';
 import { withoutDot } from '../check/names.js';
 import { isDynamic } from '../check/types.js';
@@ -13,12 +14,15 @@ import type { Compiling, Run } from './compiling.js';
 import { fieldOf } from './fields.js';
 import { Optional, type Value } from './values.js';
 
-/** The arguments as they are written: what is not asked for is not evaluated. */
+/** Builds a short-circuiting operator from its unevaluated arguments. */
 type Lazy = (first: Run, second: Run, third: Run) => Run;
 
 const isBoolean = (value: Result): value is boolean => typeof value === 'boolean';
 
-/** `decides` ends it, on either side, whatever the other one is: also a failure. */
+/**
+ * Builds `&&` or `||`. If either operand equals `shortCircuit`, that is the result, even if the
+ * other is an error.
+ */
 const logical =
   (decides: boolean): Lazy =>
   (first, second) =>
@@ -32,7 +36,7 @@ const logical =
     return isBoolean(left) && isBoolean(right) ? !decides : noSuchOverload;
   };
 
-/** `use`: of the optional value in front. */
+/** Builds a method whose receiver is an optional value. */
 const ofOptional =
   (use: (value: Optional, other: Run, frame: Frame) => Result): Lazy =>
   (first, second) =>
@@ -96,7 +100,7 @@ export function compileCall(compiler: Compiling, call: Call): Run {
   const run =
     only !== undefined && overloads.length === 1 && !isOpen
       ? direct(only, parts, cost)
-      : // Items are found by any number that is whole.
+      : // An index may be any integral number, so only the container selects the overload.
         chosen(overloads, parts, plainName.startsWith('_[') ? 1 : parts.length, cost);
   return isConstant(call) ? folded(run) : run;
 }
@@ -104,7 +108,7 @@ export function compileCall(compiler: Compiling, call: Call): Run {
 const free: Cost = () => 0;
 const ofRoot: Cost = () => 2;
 
-/** Undefined: one. */
+/** Returns the runtime cost function of a call, or undefined if the call costs 1. */
 function costOf(
   name: string,
   args: readonly Expression[],
@@ -118,7 +122,9 @@ function costOf(
   return namedCosts.get(name) ?? (isKnown ? usualCosts.get(only.id) : undefined);
 }
 
-/** What is asked for most takes one or two arguments. */
+/**
+ * Compiles a call whose overload is known statically, with fast paths for one and two arguments.
+ */
 function direct({ run }: Overload, parts: readonly Run[], cost: Cost | undefined): Run {
   const [first, second] = parts;
   if (cost !== undefined || first === undefined || parts.length > 2)
@@ -150,14 +156,14 @@ function withAll(
     if (values instanceof Failure) return values;
     const run = find(values);
     if (run === undefined) return noSuchOverload;
-    // Before it runs: what is too dear does not.
+    // Charges first, so that a call over the cost limit never runs.
     frame.spend(cost?.(values) ?? 1);
     const result = run(...values);
     return cost ? result : weighed(result);
   };
 }
 
-/** What a function makes of little takes its time, whatever it costs. Most results are small. */
+/** Charges work for a large result, which takes time to build whatever the call's cost. */
 function weighed(result: Result): Result {
   if (typeof result === 'string') {
     if (result.length > charactersPerLook) look(result.length / charactersPerLook);
@@ -167,7 +173,10 @@ function weighed(result: Result): Result {
 
 const charactersPerLook = 100;
 
-/** By what the arguments are when it runs. */
+/**
+ * Compiles a call whose overload is selected by the runtime types of its first `checkedArgs`
+ * arguments.
+ */
 const chosen = (
   overloads: readonly Overload[],
   parts: readonly Run[],

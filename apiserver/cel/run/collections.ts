@@ -1,4 +1,4 @@
-// Lists and maps that expressions make.
+// The list and map values that expressions create.
 import { Dictionary, List, Uint, type Value } from './values.js';
 
 export class Items extends List {
@@ -17,11 +17,15 @@ export class Items extends List {
   }
 
   override [Symbol.iterator](): Generator<Value> {
-    return this.items.values() as Generator<Value>; // as: an array's iterator does all that one of List does
+    // Safe because an array iterator supports everything that callers use.
+    return this.items.values() as Generator<Value>;
   }
 }
 
-/** Two lists one after the other, not copied: what is joined with itself forty times would fill the memory. */
+/**
+ * A view of two concatenated lists. Copying would exhaust memory for a list that is doubled 40
+ * times.
+ */
 export class Joined extends List {
   readonly size: number;
   readonly #first: List;
@@ -40,7 +44,7 @@ export class Joined extends List {
   }
 }
 
-/** Short lists are copied: looking into them is faster. */
+/** Lists up to this length are copied, because a flat array is faster to index. */
 const copiedMax = 64;
 
 export function join(first: List, second: List): List {
@@ -52,7 +56,10 @@ export function join(first: List, second: List): List {
     : new Joined(first, second);
 }
 
-/** Numbers that are equal are one key, whatever their type. Undefined: this cannot be a key. */
+/**
+ * Returns the canonical string for a map key, or undefined if the value cannot be a key. Equal
+ * numbers of different types are the same key.
+ */
 export function keyText(key: Value): string | undefined {
   switch (typeof key) {
     case 'string':
@@ -88,7 +95,7 @@ export class Entries extends Dictionary {
     for (const [key] of this.#entries.values()) yield key;
   }
 
-  /** Undefined: the key is there. */
+  /** Returns a copy with the entry added, or undefined if the key already exists. */
   with(key: Value, value: Value): Entries | undefined {
     const text = keyText(key) ?? '';
     if (this.#entries.has(text)) return undefined;

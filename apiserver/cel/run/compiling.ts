@@ -1,4 +1,4 @@
-// What an expression becomes, and what its parts ask of the whole while they become it.
+// The closure that an AST node compiles to, and the context available while compiling it.
 import type { Checked } from '../check/checked.js';
 import type { Environment, Result } from '../check/declarations.js';
 import type { Type } from '../check/types.js';
@@ -11,10 +11,13 @@ export interface Compiling {
   readonly checked: Checked;
   readonly environment: Environment;
   readonly compile: (expression: Expression) => Run;
-  /** Calls and loops remember how far they are: each has a number of its own. */
+  /**
+   * True when compiling the resumable variant, where each call and loop has a node ID under which
+   * its progress is saved.
+   */
   readonly isKeeping: boolean;
   places: number;
   readonly typeOf: (expression: Expression) => Type;
-  /** Slots for the names of a loop, as long as `work` compiles what may use them. */
+  /** Allocates slots for loop variables while `work` compiles the code in their scope. */
   within: <T>(names: readonly string[], work: (slots: readonly number[]) => T) => T;
 }

@@ -1,5 +1,6 @@
-// What cel-go works out when it makes a program of an expression: conversions of constants, and constant patterns. Where one fails the
-// expression is refused, also when it would never come to it. What else fails does so when it is run, as `1 / 0` does.
+// Evaluates what cel-go evaluates when it builds a program: conversions of constants and constant
+// regular expressions. An error in one rejects the expression, even in an unreachable branch. Other
+// errors, such as `1 / 0`, occur at run time.
 import type { Environment, Result } from '../check/declarations.js';
 import { problemOfPattern } from '../check/literals.js';
 import { runtimeName } from '../check/types.js';
@@ -13,7 +14,7 @@ import type { Value } from './values.js';
 
 const withPattern: ReadonlySet<string> = new Set(['find', 'findAll', 'matches']);
 
-/** Undefined: it can be run. */
+/** Returns the error that prevents building a program, or undefined if there is none. */
 export function programProblem(
   expression: Expression,
   environment: Environment,
@@ -22,7 +23,9 @@ export function programProblem(
   return found instanceof Failure ? found.message : undefined;
 }
 
-/** Undefined: it is none. A failure is the first one within. */
+/**
+ * Returns the value of a constant, undefined for a non-constant, or the first error in the subtree.
+ */
 function constantOf(expression: Expression, environment: Environment): Result | undefined {
   if (expression.type === 'literal') return expression.value;
   const parts: (Value | undefined)[] = [];

@@ -1,4 +1,5 @@
-// What a call costs while it runs, in cel-go's units: one for what does not grow with its arguments.
+// The runtime cost of calls, in cel-go's units. A call whose cost is independent of its arguments
+// costs 1.
 import { Dictionary, Foreign, List, type Value } from './values.js';
 
 export type Cost = (args: readonly Value[]) => number;
@@ -37,7 +38,7 @@ const pairing =
   ([first, second]) =>
     sizeOf(first) * sizeOf(second) * factor + 1;
 
-/** A list is made, of so many items or after so many comparisons. */
+/** The cost of creating a list, plus `work` for its items or comparisons. */
 const making =
   (work: Cost): Cost =>
   (args) =>
@@ -58,7 +59,7 @@ const joined: Cost = ([list, gap]) => {
   return Math.ceil(characters * 2 * perCharacter);
 };
 
-/** All that is in it; a short text is free. */
+/** The cost of traversing a value recursively. It rounds down, so a short string is free. */
 const allOf = (value: Value | undefined): number => {
   if (typeof value === 'string' || value instanceof Uint8Array)
     return Math.floor(value.length * perCharacter);
@@ -68,7 +69,7 @@ const allOf = (value: Value | undefined): number => {
   return cost;
 };
 
-/** Of an address, or of a text that is read as one. */
+/** The cost of parsing an address argument, which is 0 unless it is a string. */
 const ofAddress = (value: Value | undefined): number =>
   typeof value === 'string' ? traversal(value.length) : 0;
 
@@ -88,9 +89,9 @@ const ordered = 'int uint double bool duration timestamp string bytes';
 
 const comparisons = ['less', 'less_equals', 'greater', 'greater_equals'];
 
-/** By the name of the function, whichever of its forms is called. */
+/** Cost functions by function name. They apply to every overload. */
 export const namedCosts: ReadonlyMap<string, Cost> = new Map<string, Cost>([
-  // Two of them are all that one expression may ask.
+  // The per-call limit allows at most two authorization checks per expression.
   ['check', () => 350_000],
   ...rows('fieldSelector labelSelector', selector),
   ...rows('isSorted sum max min indexOf lastIndexOf', ([value]) => allOf(value)),
@@ -105,12 +106,14 @@ export const namedCosts: ReadonlyMap<string, Cost> = new Map<string, Cost>([
     'containsCIDR',
     ([cidr, other]) => traversal(2 * sizeOf(cidr)) + traversal(sizeOf(cidr)) + 1 + ofAddress(other),
   ],
-  // A format's size is that of its pattern.
+  // A format's size is the length of its regular expression.
   ['validate', ([format, text]) => costOfPattern(text, sizeOf(format))],
   ['_==_', (args) => (args[0] instanceof Foreign ? 1 : ofShorter(args))],
 ]);
 
-/** By the form of the function, where its arguments' types say which it is. */
+/**
+ * Cost functions by overload ID. They apply only if the type checker resolved a single overload.
+ */
 export const usualCosts: ReadonlyMap<string, Cost> = new Map<string, Cost>([
   ...rows(
     'starts_with_string ends_with_string string_to_bytes bytes_to_string strings_quote string_format',

@@ -1,4 +1,5 @@
-// Equality and order. Numbers compare by what they stand for, whatever their types; other values of two types are not equal.
+// CEL equality and ordering. Numbers compare by value across int, uint and double; other values of
+// different types are never equal.
 import { runtimeName } from '../check/types.js';
 import { Failure } from './failure.js';
 import { look } from './frame.js';
@@ -15,9 +16,9 @@ import {
   type Value,
 } from './values.js';
 
-/** Of what V8 compares. */
+/** The number of characters that V8 compares natively per unit of work. */
 const comparedPerLook = 2000;
-/** Of a large map or list: a small one costs no more than any value. */
+/** The number of elements per unit of work. Smaller lists and maps are charged nothing extra. */
 const membersPerLook = 8;
 
 export function equal(first: Value, second: Value): boolean {
@@ -86,12 +87,12 @@ const areEqualOptions = ({ value: first }: Optional, { value: second }: Optional
 
 export type Ordered = boolean | bigint | number | string | Uint | Uint8Array | Timestamp | Duration;
 
-/** Undefined: one is not a number (NaN). Both are of one type, or numbers. */
+/** Compares two values of the same type, or two numbers. Returns undefined if either is NaN. */
 export function compare(first: Ordered, second: Ordered): number | undefined {
   const [left, right] = [plain(first), plain(second)];
   if (typeof left === 'string' && typeof right === 'string') return compareTexts(left, right);
   if (left instanceof Uint8Array && right instanceof Uint8Array) return Buffer.compare(left, right);
-  // A whole number and a double compare as doubles, as in Go.
+  // An integer and a double are compared as doubles, as in Go.
   const [a, b] = typeof left === typeof right ? [left, right] : [Number(left), Number(right)];
   if (a < b) return -1;
   if (a > b) return 1;
@@ -105,12 +106,12 @@ const plain = (value: Ordered): boolean | bigint | number | string | Uint8Array 
 
 const shortText = 100;
 
-/** By code points: JavaScript compares halves of surrogate pairs. */
+/** Compares strings by code point. JavaScript compares UTF-16 code units. */
 function compareTexts(first: string, second: string): number {
   const length = Math.min(first.length, second.length);
   if (length > shortText) {
     look(length / comparedPerLook);
-    // Where one has no halves, units have the order of code points.
+    // If either string is Latin-1, code unit order equals code point order.
     if (isNarrow(first) || isNarrow(second)) return first < second ? -1 : first > second ? 1 : 0;
     look(length / charactersPerLook);
   }

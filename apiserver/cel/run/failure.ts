@@ -1,5 +1,5 @@
-// Failure: what an expression comes to that cannot be evaluated. It is a value, not an exception: `||` and `&&` look past it when their
-// other side decides, and an expression may fail a hundred thousand times in a loop.
+// A CEL evaluation error. It is a value rather than an exception, because `||` and `&&` ignore an
+// error if the other operand decides the result, and a loop may produce 100,000 errors.
 export class Failure {
   readonly message: string;
   constructor(message: string) {

@@ -1,9 +1,9 @@
-// Reading a field: of a map, of an object, and through an optional value.
+// Field selection and `has()` on maps, objects and optional values.
 import type { Result } from '../check/declarations.js';
 import { Failure, noSuchKey } from './failure.js';
 import { Dictionary, List, none, Optional, type Value } from './values.js';
 
-/** Upstream minds the name before it looks for it. */
+/** cel-go rejects a string index on a list before it attempts the lookup. */
 const noFieldOfList = new Failure("unsupported index type 'string' in list");
 
 export function fieldOf(value: Value, field: string): Result {
@@ -19,7 +19,10 @@ export function fieldOf(value: Value, field: string): Result {
   return found instanceof Failure ? found : new Optional(found);
 }
 
-/** Null and numbers have no field: whether there is one may be asked of anything, as of the `object` of a deletion. */
+/**
+ * Implements `has()`. It is false for null and scalars, so it is safe on the null `object` of a
+ * DELETE request.
+ */
 export function hasField(value: Value, field: string): Result {
   if (value instanceof Dictionary) {
     const found = value.get(field);

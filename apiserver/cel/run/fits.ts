@@ -1,4 +1,4 @@
-// Whether a value is what a function takes: asked where a type was not known before.
+// Runtime type checks, used to select an overload when argument types are dynamic.
 import { runtimeName, types, type Type } from '../check/types.js';
 import {
   Dictionary,

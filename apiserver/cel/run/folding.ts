@@ -1,5 +1,5 @@
-// What cel-go works out before it runs an expression, or takes together, costs less than the same written otherwise. Costs are counted the
-// same here: a rule that comes close to its budget must end the same.
+// Reproduces the cost savings of cel-go's constant folding and attribute merging. Costs must match
+// exactly, so that a rule close to its limit has the same outcome as in kube-apiserver.
 import type { Result } from '../check/declarations.js';
 import type { Expression } from '../syntax/expression.js';
 import type { Run } from './compiling.js';
@@ -25,7 +25,7 @@ export function isConstant(expression: Expression): boolean {
   }
 }
 
-/** Is evaluated when it is asked for first, and costs nothing. */
+/** Wraps a constant so that it is evaluated once, on first use, and costs nothing. */
 export function folded(run: Run): Run {
   let made: Result | undefined;
   return (frame) => {
@@ -37,13 +37,13 @@ export function folded(run: Run): Run {
   };
 }
 
-/** A variable, and what is below one. */
+/** Returns true for what cel-go calls an attribute: a variable, a field selection or an index. */
 export const isAttribute = (expression: Expression | undefined): boolean =>
   expression?.type === 'identifier' ||
   (expression?.type === 'select' && !expression.isTest) ||
   (expression?.type === 'call' && expression.name === '_[_]');
 
-/** As part of another attribute its first name is not counted. */
+/** Refunds one unit of cost for an attribute nested in another, whose root is not charged. */
 export const asPart = (expression: Expression | undefined, run: Run): Run =>
   isAttribute(expression)
     ? (frame) => {

@@ -1,53 +1,61 @@
-// Frame: one evaluation: what the variables hold, what it has cost, and how long it may go on before others have their turn. A hostile
-// expression ends by its budget, never by a clock. Read next: resumable.ts.
+// Holds the state of one CEL evaluation: variable slots, accumulated cost and the point at which it
+// yields to the event loop. Expressions are limited by cost and work units, never by wall-clock
+// time.
 import type { Result } from '../check/declarations.js';
 
-/** Ends the evaluation wherever it is. */
+/** Aborts the evaluation when the cost or work limit is exceeded. */
 export class OverBudget extends Error {
   constructor() {
     super('operation cancelled: actual cost limit exceeded');
   }
 }
 
-/** It has had its part of the turn, and goes on when it is run again. */
+/** Signals that the evaluation has used its time slice. It continues when it is run again. */
 export class Paused extends Error {}
 
-/** Some 10 ms each: cost, and values that are looked at. */
+/** The size of a time slice, in cost and in work units. Each takes about 10 ms. */
 export const costOfTurn = 100_000;
 const effortOfTurn = 40_000;
-/** One function cannot pause: it looks at no more than this, some 15 ms. */
+/**
+ * The work that one function may do beyond the time slice, about 15 ms. A function cannot pause.
+ */
 const effortOfCall = 100_000;
-/** In all turns together. */
+/** The work limit for a whole evaluation, across all time slices. */
 const effortMax = 400_000;
 
 let effort = 0;
 let effortAtPause = 0;
 let effortAtEnd = effortMax;
-/** The innermost: a policy's variables are evaluated within the expression that asks for them. */
+/**
+ * The innermost running frame. A policy variable is evaluated inside the expression that uses it.
+ */
 let running: Frame | undefined;
 
-/** What a call came to, and what everything had cost by then. */
+/** The result of a completed call, and the total cost at that point. */
 export interface Kept {
   readonly result: Result;
   readonly cost: number;
 }
 
-/** Where a loop is. */
+/** The saved progress of a comprehension. */
 export interface LoopPlace {
   readonly items: Iterator<readonly [Result, Result]>;
-  /** Undefined: the next one is to come. */
+  /** The item being processed, or undefined between iterations. */
   current: readonly [Result, Result] | undefined;
-  /** Before the current item. */
+  /** The total cost before the current item. */
   cost: number;
   isOver: boolean;
 }
 
-/** By the number that compiling gave a call or a loop; undefined: it is still to be evaluated. */
+/**
+ * Saves completed calls and loop progress so that a paused evaluation can resume. Entries are
+ * indexed by the node ID assigned at compile time.
+ */
 export class Keeping {
   readonly calls: (Kept | undefined)[] = [];
   readonly loops: (LoopPlace | undefined)[] = [];
 
-  /** What is in a loop is evaluated anew for each item. */
+  /** Clears the entries of a loop body, which is evaluated again for each item. */
   forget(from: number, to: number): void {
     this.calls.fill(undefined, from, to);
     this.loops.fill(undefined, from, to);
@@ -55,16 +63,16 @@ export class Keeping {
 }
 
 export class Frame {
-  /** By the number that compiling gave a name. */
+  /** Variable values, indexed by the slot assigned at compile time. */
   readonly slots: Result[];
   cost = 0;
-  /** Undefined: a pause throws away what was done. */
+  /** Undefined for the fast variant, which discards its progress when it pauses. */
   readonly keeping: Keeping | undefined;
   readonly #costMax: number;
   #pauseAt = 0;
-  /** Whichever comes first. */
+  /** The cost at which `spend` throws: the cost limit, or the pause point if that applies first. */
   #limit = 0;
-  /** When it paused last. */
+  /** The cost and work at the last pause. */
   #costBefore = 0;
   #effortBefore = 0;
 
@@ -83,7 +91,7 @@ export class Frame {
     return this.cost > this.#pauseAt || effort > effortAtPause;
   }
 
-  /** One turn's part of an evaluation. Frames within this one take theirs from it. */
+  /** Runs one time slice of an evaluation. Nested frames share the slice of the outer frame. */
   static run<T>(frame: Frame, work: (frame: Frame) => T): T {
     const outer = running;
     if (outer === undefined) {
@@ -111,7 +119,7 @@ export class Frame {
   }
 }
 
-/** For what looks at values outside of an evaluation. */
+/** Runs `work` with a fresh work budget. Used to traverse values outside an evaluation. */
 export function withStrength<T>(work: () => T): T {
   effort = 0;
   effortAtEnd = effortMax;
@@ -119,8 +127,9 @@ export function withStrength<T>(work: () => T): T {
 }
 
 /**
- * Before a function looks at a value inside another. Kubernetes' costs do not know of these: what is small and holds itself twice, sixty
- * levels deep, costs next to nothing and takes for ever.
+ * Charges work before a function visits nested values. The Kubernetes cost model ignores this work:
+ * a value that contains the same child twice, 60 levels deep, has almost no cost but takes
+ * exponential time to traverse.
  */
 export function look(values = 1): void {
   effort += values;

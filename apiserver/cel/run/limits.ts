@@ -1,4 +1,5 @@
-// What one value may hold. cel-go counts a result's size against the budget once it is there; here it is counted before.
+// Size limits for a single value. cel-go charges for a result after creating it; these checks run
+// before it is allocated.
 import { OverBudget } from './frame.js';
 
 const charactersMax = 5_000_000;

@@ -1,4 +1,5 @@
-// Loops, which macros are. Lists and maps that a loop builds item by item are built in place: nobody sees them before they are done.
+// Compiles comprehensions. A list or map accumulator is mutated in place, which is safe because the
+// expression cannot observe it before the loop ends.
 import type { Result } from '../check/declarations.js';
 import type { Call, Expression, Loop } from '../syntax/expression.js';
 import { Entries, Items, keyText } from './collections.js';
@@ -38,7 +39,7 @@ export function compileLoop(compiler: Compiling, loop: Loop): Run {
 }
 
 type Begin = (frame: Frame) => Value | Failure;
-/** Until it ends; a failure: it has not begun. */
+/** Runs a loop to its end. Returns an error if the loop could not start. */
 type GoOn = (frame: Frame) => Failure | undefined;
 
 const quick =
@@ -48,7 +49,9 @@ const quick =
     return items instanceof Failure ? items : goOver(frame, items, turn);
   };
 
-/** `places`: of the calls and loops in it, and its own. */
+/**
+ * Builds a loop that can pause. `nodeIds` holds the first node ID in the body, and the loop's own.
+ */
 function keeping(
   begin: Begin,
   { slots: [first = 0, second], condition, step }: Turn,
@@ -87,7 +90,7 @@ function keeping(
   };
 }
 
-/** As the variables of a loop have them. */
+/** Yields the values of the loop variables for each iteration. */
 function* pairsOf(
   items: List | Dictionary,
   isPaired: boolean,
@@ -101,7 +104,7 @@ function* pairsOf(
 }
 
 interface Step {
-  /** What the accumulator is while the loop runs, and after it. */
+  /** `begin` and `end` convert the accumulator to and from its representation during the loop. */
   readonly begin: (start: Result) => Result;
   readonly end: (value: Result) => Result;
   readonly run: (frame: Frame) => void;
@@ -148,7 +151,10 @@ function goOver(frame: Frame, items: Value, { slots, condition, step }: Turn): F
   return undefined;
 }
 
-/** `@result + [item]` and `cel.@mapInsert(@result, …)`, perhaps on a condition. */
+/**
+ * Optimizes the steps `@result + [item]` and `cel.@mapInsert(@result, …)`, optionally behind a
+ * condition, to mutate the accumulator in place.
+ */
 function growing(
   compiler: Compiling,
   { step, accumulator: name }: Loop,
@@ -157,7 +163,8 @@ function growing(
   const isAccumulator = (part: Expression | undefined): boolean =>
     part?.type === 'identifier' && part.name === name;
   const [test, , unchanged] = step.type === 'call' && step.name === '_?_:_' ? step.args : [];
-  const grows = test === undefined ? step : (step as Call).args[1]; // as: only a call has a test
+  // Safe because `test` is defined only if the step is a call.
+  const grows = test === undefined ? step : (step as Call).args[1];
   if (test !== undefined && !isAccumulator(unchanged)) return undefined;
   if (grows?.type !== 'call' || !isAccumulator(grows.args[0]) || !name.startsWith('@'))
     return undefined;
@@ -193,7 +200,7 @@ function grownList(
     end: same,
     run: (frame) => {
       const value = make(frame);
-      // The name, the list, and the sum.
+      // The cost of the accumulator variable, the list literal and the addition.
       frame.spend(1 + listCost + 1);
       const list = frame.slots[accumulator];
       if (!(list instanceof GrowingList)) return;
@@ -203,12 +210,12 @@ function grownList(
   };
 }
 
-/** A map that grows is its entries until the loop ends. */
+/** Collects map entries until the loop ends. */
 class GrowingMap extends Entries {
   readonly made = new Map<string, readonly [Value, Value]>();
 }
 
-/** In values that are looked at. */
+/** The work units charged per map insertion. */
 const effortOfInserting = 10;
 
 function grownMap(
@@ -246,7 +253,8 @@ function grownMap(
       const map = frame.slots[accumulator];
       if (!(map instanceof GrowingMap)) return;
       const failed = values.find((value) => value instanceof Failure);
-      const failure = failed ?? insertAll(map, values as Value[]); // as: none is a failure
+      // Safe because no value is an error.
+      const failure = failed ?? insertAll(map, values as Value[]);
       if (failure instanceof Failure) frame.slots[accumulator] = failure;
     },
   };

@@ -1,4 +1,4 @@
-// Whole numbers of 64 bits. `bigint` has no bounds of its own, so each result is looked at.
+// Range checks for 64-bit integers. `bigint` is unbounded, so every result must be checked.
 import { Failure } from './failure.js';
 
 export const intMin = -(2n ** 63n);

@@ -1,4 +1,4 @@
-// An object that an expression makes: `Object.spec{replicas: 3}`.
+// The value of an object literal, such as `Object.spec{replicas: 3}`.
 import type { Type } from '../check/types.js';
 import { Dictionary, type Value } from './values.js';
 

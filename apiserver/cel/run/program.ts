@@ -1,5 +1,5 @@
-// A program is an expression made into functions, once; each run gives them a frame. Read next: resumable.ts, calls.ts,
-// loops.ts.
+// Compiles a checked expression into a tree of closures. A program is compiled once, and each
+// evaluation passes it a new frame.
 import type { Checked } from '../check/checked.js';
 import type { Environment, Result } from '../check/declarations.js';
 import { withoutDot } from '../check/names.js';
@@ -22,7 +22,7 @@ export interface Outcome {
   readonly cost: number;
 }
 
-/** One of the two forms of a program. */
+/** The fast or the resumable variant of a program. */
 interface Form {
   readonly run: Run;
   readonly slots: number;
@@ -33,7 +33,7 @@ export class Program {
   readonly quick: Form;
   #keeping: Form | undefined;
 
-  /** @param names of the variables that each run gives, in that order */
+  /** @param names The variables that each evaluation provides, in slot order. */
   constructor(
     expression: Expression,
     checked: Checked,
@@ -48,7 +48,7 @@ export class Program {
     this.quick = this.#compile(false);
   }
 
-  /** What can pause after each call: see resumable.ts. */
+  /** The variant that can pause after any call. It is compiled on first use. */
   get keeping(): Form {
     return (this.#keeping ??= this.#compile(true));
   }
@@ -57,7 +57,7 @@ export class Program {
 class Compiler implements Compiling {
   readonly checked: Checked;
   readonly environment: Environment;
-  /** The innermost last; a name's place is its slot's number. */
+  /** The variables in scope, with the innermost last. A name's index is its slot number. */
   readonly #names: (string | undefined)[];
   readonly isKeeping: boolean;
   slots: number;
@@ -76,7 +76,7 @@ class Compiler implements Compiling {
     this.slots = names.length;
   }
 
-  /** Slots for the names of a loop, as long as `work` compiles what may use them. */
+  /** Allocates slots for loop variables while `work` compiles the code in their scope. */
   within<T>(names: readonly string[], work: (slots: readonly number[]) => T): T {
     const first = this.#names.length;
     this.#names.push(...names);
@@ -155,7 +155,7 @@ class Compiler implements Compiling {
         const value = target(frame);
         return value instanceof Failure ? value : hasField(value, field);
       };
-    // Below what is no attribute another one begins.
+    // Selecting from a non-attribute starts a new attribute, which costs one more unit.
     const cost = isAttribute(operand) ? 1 : 2;
     return (frame) => {
       const value = target(frame);

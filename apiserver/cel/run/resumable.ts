@@ -1,6 +1,7 @@
-// An evaluation in as many turns as it needs. Most end in the first, which remembers nothing and is fast. What takes longer begins once
-// more with a program that keeps what each call came to and where each loop is, so that it can pause after any of them: expressions
-// have no effects, and what is between two calls takes no time to do again.
+// Runs an evaluation over as many time slices as it needs. Most finish in the first, using the fast
+// program, which saves no state. A longer one restarts with the resumable program, which caches
+// call results and loop progress so that it can pause after any of them. This works because
+// expressions have no side effects, and the work between calls is cheap to repeat.
 import type { Outcome, Program } from './program.js';
 import { Frame, Keeping, Paused } from './frame.js';
 import type { Result } from '../check/declarations.js';
@@ -17,7 +18,11 @@ export class Resumable {
     this.#costMax = costMax;
   }
 
-  /** Throws Paused when it is to be called again, and OverBudget. */
+  /**
+   * Runs one time slice.
+   * @throws Paused if it must be called again.
+   * @throws CostLimitExceeded if the evaluation exceeds its limit.
+   */
   run(): Outcome {
     const frame = this.#frame;
     if (frame !== undefined) return outcomeOf(frame, this.#program.keeping.run);

@@ -1,4 +1,4 @@
-// Values as messages show them.
+// Converts CEL values to strings.
 import { runtimeName } from '../check/types.js';
 import { shownDuration, shownTimestamp } from './times.js';
 import { Duration, Timestamp, TypeValue, Uint, type Value } from './values.js';
@@ -12,7 +12,7 @@ export function shownValue(value: Value): string {
   return typeof value === 'object' ? '' : String(value);
 }
 
-/** As Go prints a double: `1e+06`, `-Inf`. */
+/** Formats a double as Go does: `1e+06`, `-Inf`. */
 export function shownDouble(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';

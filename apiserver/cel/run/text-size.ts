@@ -1,9 +1,10 @@
-// How long a text is for CEL: in characters, not in JavaScript's halves. Text without wide characters is known at once, by how V8 keeps
-// it; other text is gone through, which no cost knows of.
+// Counts a string's code points, which is its size in CEL. V8 stores Latin-1 strings as single
+// bytes, so they are recognized in constant time. Other strings need a scan that CEL's cost model
+// ignores, so it is charged as work.
 import { look } from './frame.js';
 
 const wide = /[\u0100-\uffff]/;
-/** Of what goes through a text by itself. */
+/** The number of characters that JavaScript code scans per unit of work. */
 export const charactersPerLook = 40;
 
 export const isNarrow = (text: string): boolean => !wide.test(text);

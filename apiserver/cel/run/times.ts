@@ -1,4 +1,5 @@
-// Timestamps and durations as texts, to the nanosecond. A timestamp lies in the years 1 to 9999, a duration in some 292 years.
+// Parses and formats timestamps and durations with nanosecond precision. Timestamps span the years
+// 1 to 9999, and durations about 292 years.
 import { goDuration } from '../../object/duration.js';
 import { parseTime } from '../../object/time.js';
 import { Failure } from './failure.js';
@@ -51,7 +52,7 @@ function shownOffset(minutesEast: number): string {
   return `${minutesEast < 0 ? '-' : '+'}${hours}:${pad(size % 60, 2)}`;
 }
 
-/** Whole seconds, rounded down, and the nanoseconds above them. */
+/** Splits nanoseconds into whole seconds, rounded down, and the remaining nanoseconds. */
 export function split(nanos: bigint): { readonly seconds: number; readonly rest: number } {
   const rest = ((nanos % nanosPerSecond) + nanosPerSecond) % nanosPerSecond;
   return { seconds: Number((nanos - rest) / nanosPerSecond), rest: Number(rest) };
@@ -82,7 +83,7 @@ export function parseDuration(text: string): Duration | Failure {
   return durationOf(text.startsWith('-') ? -nanos : nanos);
 }
 
-/** In seconds: `90.5s`. */
+/** Formats a duration in seconds, such as `90.5s`. */
 export function shownDuration({ nanos }: Duration): string {
   const size = nanos < 0n ? -nanos : nanos;
   const fraction = String(size % nanosPerSecond)

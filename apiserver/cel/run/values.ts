@@ -1,5 +1,5 @@
-// Values of CEL. int is a bigint and double a number; lists and maps are read through a small surface, so that an object of the API is
-// never copied to be looked at. Read next: equal.ts, ../run/compile.ts.
+// The runtime representation of CEL values. An int is a bigint and a double is a number. Lists and
+// maps are abstract, so that API objects can be read without being copied.
 import type { Type } from '../check/types.js';
 import type { Failure } from './failure.js';
 
@@ -10,10 +10,10 @@ export class Uint {
   }
 }
 
-/** A moment, in nanoseconds since 1970. */
+/** A point in time, in nanoseconds since the Unix epoch. */
 export class Timestamp {
   readonly nanos: bigint;
-  /** Where it was written: its text and its parts are in that time. */
+  /** The UTC offset that the timestamp was written with. It is kept when converting to a string. */
   readonly minutesEast: number;
   constructor(nanos: bigint, minutesEast = 0) {
     this.nanos = nanos;
@@ -28,7 +28,7 @@ export class Duration {
   }
 }
 
-/** What `type(x)` gives. */
+/** The result of `type(x)`. */
 export class TypeValue {
   readonly type: Type;
   constructor(type: Type) {
@@ -37,7 +37,7 @@ export class TypeValue {
 }
 
 export class Optional {
-  /** Undefined: it has none. */
+  /** Undefined for `optional.none()`. */
   readonly value: Value | undefined;
   constructor(value: Value | undefined) {
     this.value = value;
@@ -48,32 +48,35 @@ export const none = new Optional(undefined);
 
 export abstract class List {
   abstract readonly size: number;
-  /** Undefined: there is none. */
+  /** Returns undefined if the index is out of range. */
   abstract at(index: number): Value | undefined;
-  /** Of a list whose order does not count, or whose items have keys; undefined: as lists are. */
+  /**
+   * Custom equality and concatenation, for lists whose x-kubernetes-list-type is `set` or `map`.
+   */
   isSame?(other: List): boolean;
   joined?(other: List): List;
 
   *[Symbol.iterator](): Generator<Value> {
-    for (let index = 0; index < this.size; index++) yield this.at(index) as Value; // as: below its size
+    // Safe because the index is in range.
+    for (let index = 0; index < this.size; index++) yield this.at(index) as Value;
   }
 }
 
 export abstract class Dictionary {
   abstract readonly size: number;
-  /** Undefined: there is none. What is worked out when it is asked for may fail. */
+  /** Returns undefined if the key is absent. A lazily computed value may be an error. */
   abstract get(key: Value): Value | Failure | undefined;
   abstract keys(): Iterable<Value>;
-  /** Whether what no expression can ask for is the same. */
+  /** Compares the unknown fields, which expressions cannot access. */
   hasSameRest?(other: Dictionary): boolean;
-  /** Of an object with declared fields; undefined: it is a map. */
+  /** The type of an object with declared fields, or undefined for a map. */
   readonly objectType: Type | undefined = undefined;
 }
 
-/** What a library brings along: an address, a quantity. */
+/** Base class for the values of library types, such as IP addresses and quantities. */
 export abstract class Foreign {
   abstract readonly type: Type;
-  /** What costs go by. */
+  /** The size used to compute costs. */
   get size(): number {
     return 1;
   }

@@ -1,5 +1,5 @@
-// The type that expressions see a kind's objects as: built-in or custom, as the server decodes them. Members are looked at when an
-// expression asks for them, for a Pod has thousands.
+// Derives the CEL type of a built-in or custom kind from its declared type. Fields are converted
+// lazily, because a Pod has thousands.
 import type { Field, LeafKind, Type as DeclaredType } from '../../object/type.js';
 import { types, type ObjectType, type Type } from '../check/types.js';
 import { escapedName, isWord } from './names.js';
@@ -16,7 +16,7 @@ const leaves: Readonly<Partial<Record<LeafKind, Type>>> = {
   'micro-time': types.timestamp,
 };
 
-/** `name`: in messages. */
+/** `name` is the type name shown in error messages. */
 export function declaredType({ leaf, map, list }: DeclaredType, name: string): Type {
   if (leaf !== undefined) return leaves[leaf] ?? types.dyn;
   if (list !== undefined) return { kind: 'list', item: declaredType(list.item, `${name}.@idx`) };
@@ -33,7 +33,7 @@ function structType(fields: ReadonlyMap<string, Field>, name: string): ObjectTyp
     name,
     fieldType: (member) => {
       written ??= new Map([...fields].map(([key, field]) => [escapedName(key), field]));
-      // After a dot words of the language are names, too: `object.metadata.namespace`.
+      // Reserved words are valid field names after a dot, as in `object.metadata.namespace`.
       const field = written.get(member) ?? (isWord(member) ? fields.get(member) : undefined);
       return field && declaredType(field.type, `${name}.${member}`);
     },

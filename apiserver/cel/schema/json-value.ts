@@ -1,4 +1,5 @@
-// JSON as values of CEL, by the type that its schema has. Nothing is copied: what an expression does not ask for is not looked at.
+// Wraps JSON as CEL values according to its schema type. The wrappers are lazy, and nothing is
+// copied.
 import { equalJson, setKey } from '../../object/json.js';
 import type { Json, JsonObject } from '../../object/kube-object.js';
 import { types, type Type } from '../check/types.js';
@@ -11,17 +12,17 @@ import { fieldNamed, isSchemaObject, type SchemaList, type SchemaObject } from '
 
 type Read = Value | Failure;
 
-/** `json` stays as it is for as long as the value is used. */
+/** Wraps a JSON value. The caller must not mutate `json` while the result is in use. */
 export const valueOf = (json: Json, type: Type = types.dyn): Read =>
   read(json, type, new Remembered());
 
-/** Less is found anew as fast. */
+/** Smaller values are as fast to recompute as to cache. */
 const manyMembers = 64;
 const longText = 1000;
 
 /**
- * What a loop may ask for each time at no cost that CEL knows of: the members of an object, the items of a list by their keys, what base64
- * stands for.
+ * Caches work that CEL's cost model treats as free, and that a loop could repeat: an object's keys,
+ * the index of a keyed list, and decoded base64.
  */
 class Remembered {
   #keyed: Map<readonly Json[], KeyedList> | undefined;
@@ -64,11 +65,12 @@ function read(json: Json, type: Type, remembered: Remembered): Read {
 
 function listOf(json: readonly Json[], type: Type, remembered: Remembered): List {
   const list = new JsonList(json, type.kind === 'list' ? type.item : types.dyn, remembered);
-  const keys = 'keys' in type ? (type as SchemaList).keys : undefined; // as: no other type has keys
+  // Safe because only SchemaList has `keys`.
+  const keys = 'keys' in type ? (type as SchemaList).keys : undefined;
   return keys === undefined ? list : remembered.keyedOf(json, () => new KeyedList(list, keys));
 }
 
-/** Of a value without a type: what is whole is an int. */
+/** Converts an untyped number. An integral number becomes an int. */
 const numberOf = (json: number | bigint): bigint | number =>
   typeof json === 'number' && !Number.isInteger(json) ? json : BigInt(json);
 
@@ -85,7 +87,7 @@ function textOf(json: string, type: Type, remembered: Remembered): Read {
   }
 }
 
-/** What cannot be read is null in a list: its own schema has refused it already. */
+/** Turns an unparsable list item into null. Schema validation has already reported it. */
 const plain = (value: Read): Value => (value instanceof Failure ? null : value);
 
 export class JsonList extends List {
@@ -137,7 +139,7 @@ class JsonMap extends Dictionary {
   }
 }
 
-/** An object with declared fields, by the names that expressions have for them. */
+/** An object with declared fields, keyed by their escaped CEL names. */
 class JsonFields extends Dictionary {
   override readonly objectType: SchemaObject;
   readonly #json: JsonObject;
@@ -154,7 +156,7 @@ class JsonFields extends Dictionary {
     return this.#remembered.namesOf(this.#json).length;
   }
 
-  /** A field that is null is not there. */
+  /** Treats a null field as absent. */
   get(key: Value): Read | undefined {
     const field = typeof key === 'string' ? fieldNamed(this.objectType.fields, key) : undefined;
     if (field === undefined || !Object.hasOwn(this.#json, field.name)) return undefined;
@@ -164,7 +166,7 @@ class JsonFields extends Dictionary {
       : read(value, field.type, this.#remembered);
   }
 
-  /** By the members that are there: a type may have thousands that are not. */
+  /** Iterates over the fields that are present, because the type may declare thousands more. */
   *keys(): Generator<string> {
     for (const name of this.#remembered.namesOf(this.#json)) {
       const key = this.#json[name] === null ? undefined : this.#keyOf(name);
@@ -172,7 +174,7 @@ class JsonFields extends Dictionary {
     }
   }
 
-  /** Members that the schema does not know count, too. */
+  /** Fields that the schema does not declare also count for equality. */
   override hasSameRest(other: Dictionary): boolean {
     return !(other instanceof JsonFields) || equalJson(this.#rest(), other.#rest());
   }
@@ -184,7 +186,7 @@ class JsonFields extends Dictionary {
     return rest;
   }
 
-  /** Undefined: the schema does not know it. */
+  /** Returns a field's CEL name, or undefined if the schema does not declare it. */
   #keyOf(name: string): string | undefined {
     const { fields } = this.objectType;
     if (fields.get(name)?.name === name) return name;

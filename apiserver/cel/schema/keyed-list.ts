@@ -1,5 +1,5 @@
-// A list of the API whose order says nothing: a set, or a list of objects with keys (x-kubernetes-list-type). Equal are those with equal
-// items, and a sum has each item once, at its first place and with its last value.
+// An unordered list, whose x-kubernetes-list-type is `set` or `map`. Equality ignores order.
+// Concatenation keeps each key once, at its first position and with its last value.
 import { Items, keyText } from '../run/collections.js';
 import { equal } from '../run/equal.js';
 import { look } from '../run/frame.js';
@@ -7,12 +7,12 @@ import { Dictionary, List, type Value } from '../run/values.js';
 import { Failure } from '../run/failure.js';
 import { escapedName } from './names.js';
 
-/** Once their keys are known. */
+/** The number of items per unit of work, once the list is indexed. */
 const itemsPerLook = 8;
 
 export class KeyedList extends List {
   readonly #items: List;
-  /** Of a set there are none: an item is its own key. */
+  /** The list's map keys. Empty for a set, where each item is its own key. */
   readonly #keys: readonly string[];
   #byKey: ReadonlyMap<string, Value> | undefined;
 
@@ -48,7 +48,10 @@ export class KeyedList extends List {
     return new KeyedList(new Items([...items.values()]), this.#keys);
   }
 
-  /** Lists of one type have their keys in common. */
+  /**
+   * Indexes a list by key. Lists of the same type share their `keys` array, so their cached indexes
+   * can be reused.
+   */
   #indexed(list: List): ReadonlyMap<string, Value> {
     if (list !== this && list instanceof KeyedList && list.#keys === this.#keys)
       return list.#indexed(list);

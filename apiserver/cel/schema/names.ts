@@ -1,4 +1,4 @@
-// Names of fields in expressions: what CEL cannot read as a name is written out, as `a__dash__b`.
+// Escapes field names that are not valid CEL identifiers. For example, `a-b` becomes `a__dash__b`.
 const replaced: Readonly<Record<string, string>> = {
   __: '__underscores__',
   '.': '__dot__',
@@ -14,7 +14,7 @@ const words: ReadonlySet<string> = new Set(
 
 export const isWord = (name: string): boolean => words.has(name);
 
-/** Undefined: no expression can ask for this field. */
+/** Returns the CEL name of a field, or undefined if expressions cannot access it. */
 export function escapedName(name: string): string | undefined {
   if (words.has(name)) return `__${name}__`;
   if (!/^[a-zA-Z_.\-/][\w.\-/]*$/.test(name)) return undefined;
@@ -25,7 +25,7 @@ const written: Readonly<Record<string, string>> = Object.fromEntries(
   Object.entries(replaced).map(([part, name]) => [name, part]),
 );
 
-/** The name that an expression means; one that nothing was replaced in is itself. */
+/** Reverses `escapeIdentifier`. A name without escapes is returned unchanged. */
 export function unescapedName(name: string): string {
   const word = /^__([a-z]+)__$/.exec(name)?.[1];
   if (word !== undefined && words.has(word)) return word;

@@ -1,35 +1,39 @@
-// What expressions see a schema as. Types carry how large values can be, and each comes with the bytes of its smallest value as JSON: from
-// the bytes of a request follows how many there can be of what has no limit of its own.
+// Derives CEL types from an OpenAPI schema. Each type carries its maximum size for cost estimation.
+// If the schema sets no limit, the maximum follows from the request size limit and the smallest
+// JSON encoding of an element.
 import type { SchemaNode } from '../../object/schema-node.js';
 import { types, type ObjectType, type SimpleType, type Type } from '../check/types.js';
 import { escapedName, isWord } from './names.js';
 
 export interface SchemaField {
-  /** In the object. */
+  /** The unescaped property name in the object. */
   readonly name: string;
   readonly type: Type;
 }
 
 export interface SchemaObject extends ObjectType {
-  /** By the names that expressions have for them. */
+  /** Keyed by escaped CEL name. */
   readonly fields: ReadonlyMap<string, SchemaField>;
 }
 
 export type SchemaList = Extract<Type, { readonly kind: 'list' }> & {
-  /** Of a list whose order does not count: what tells its items apart; of a set nothing but the items. */
+  /** The map keys of an unordered list. Empty for a set, and absent for an atomic list. */
   readonly keys?: readonly string[];
 };
 
 interface Sized {
   readonly type: Type;
-  /** Of the smallest value, as JSON. */
+  /** The size of the smallest valid value, encoded as JSON. */
   readonly bytesMin: number;
 }
 
-/** A text that fills a request of 3 MiB, without its quotes. */
+/** The longest string that fits in a 3 MiB request, excluding its quotes. */
 const textBytesMax = 3 * 1024 * 1024 - 2;
 
-/** `isResource`: the root of one. Undefined: expressions cannot look at such values. */
+/**
+ * Returns the CEL type of a schema, or undefined if expressions cannot access its values.
+ * `isResource` is true for the root of a resource.
+ */
 export function schemaType(
   node: SchemaNode,
   isResource = false,
@@ -43,7 +47,7 @@ export function schemaType(
 export const isSchemaObject = (type: Type): type is SchemaObject =>
   type.kind === 'object' && 'fields' in type;
 
-/** After a dot words of the language are names, too: `self.if` is `self.__if__`. */
+/** Looks up a field. Reserved words are valid after a dot, so `self.if` means `self.__if__`. */
 export const fieldNamed = (fields: SchemaObject['fields'], name: string): SchemaField | undefined =>
   fields.get(name) ?? (isWord(name) ? fields.get(`__${name}__`) : undefined);
 
@@ -60,7 +64,7 @@ const leaves: Readonly<Record<string, Leaf>> = {
   string: { type: types.string, bytesMin: 2 },
 };
 
-/** Of strings. */
+/** The CEL types of string formats. */
 const formats: Readonly<Record<string, Leaf>> = {
   byte: { type: types.bytes, bytesMin: 2 },
   duration: { type: types.duration, bytesMin: 3, sizeMax: 32 },
@@ -70,7 +74,7 @@ const formats: Readonly<Record<string, Leaf>> = {
 
 const intOrString: Leaf = { type: types.dyn, bytesMin: 1 };
 
-/** Undefined: it holds others, or has no type. */
+/** Returns undefined for arrays, objects and untyped schemas. */
 function leafOf(node: SchemaNode): Leaf | undefined {
   const { type = '', format = '' } = node;
   if (node['x-kubernetes-int-or-string'] === true) return intOrString;
@@ -78,7 +82,7 @@ function leafOf(node: SchemaNode): Leaf | undefined {
   return Object.hasOwn(leaves, type) ? leaves[type] : undefined;
 }
 
-/** What a limit allows; undefined: there is none. */
+/** Returns the value of a limit keyword, or undefined if it is not set. */
 function limitOf(node: SchemaNode, keyword: string): number | undefined {
   const limit = node[keyword];
   return typeof limit === 'number' || typeof limit === 'bigint'
@@ -86,7 +90,7 @@ function limitOf(node: SchemaNode, keyword: string): number | undefined {
     : undefined;
 }
 
-/** A character has up to four bytes. */
+/** A character takes up to four bytes in UTF-8. */
 const charactersMax = 4;
 
 function textSizeMax(node: SchemaNode): number {
@@ -114,7 +118,10 @@ const resources = new WeakMap<SchemaNode, SchemaNode>();
 const isEmbedded = (node: SchemaNode): boolean =>
   node['x-kubernetes-embedded-resource'] === true && valueOf(node) === undefined;
 
-/** A resource has these members whatever its schema says of them; expressions see nothing else of its metadata. */
+/**
+ * Adds `apiVersion`, `kind` and `metadata`, whatever the schema says about them. Only `name` and
+ * `generateName` are accessible in `metadata`.
+ */
 function asResource(node: SchemaNode): SchemaNode {
   if (valueOf(node) !== undefined) return node;
   const known = resources.get(node);
@@ -128,7 +135,7 @@ function asResource(node: SchemaNode): SchemaNode {
   return made;
 }
 
-/** Undefined: it has no type for expressions. */
+/** Returns undefined if the schema has no CEL type. */
 function typeOf(given: SchemaNode, name: string): Type | undefined {
   const node = isEmbedded(given) ? asResource(given) : given;
   if (bytesMinOf(node) === undefined) return undefined;
@@ -143,7 +150,7 @@ function typeOf(given: SchemaNode, name: string): Type | undefined {
   return value === undefined ? objectType(node, name) : mapType(node, value, name);
 }
 
-/** How many fit into a request, each with so many bytes around it. */
+/** Returns how many values fit in a request, given the overhead in bytes of each. */
 const countMax = (node: SchemaNode, around: number): number =>
   Math.floor(textBytesMax / ((bytesMinOf(node) ?? 0) + around));
 
@@ -158,7 +165,7 @@ function listType(node: SchemaNode, items: SchemaNode, name: string): SchemaList
   return item && { kind: 'list', item, sizeMax, ...(keys && { keys }) };
 }
 
-/** A key is a text of one character at least: `"a":` and a comma. */
+/** The overhead of a map entry with the shortest key, in bytes: `"a":` and a comma. */
 const aroundMember = 6;
 
 function mapType(node: SchemaNode, value: SchemaNode, name: string): Type | undefined {
@@ -167,7 +174,7 @@ function mapType(node: SchemaNode, value: SchemaNode, name: string): Type | unde
   return found && { kind: 'map', key: types.string, value: found, sizeMax };
 }
 
-/** Its fields are looked at when an expression asks for one. */
+/** Returns an object type whose fields are converted on first access. */
 function objectType(node: SchemaNode, place: string): SchemaObject {
   const { properties = {}, 'x-type-name': name = place } = node;
   let known: ReadonlyMap<string, SchemaField> | undefined;
@@ -193,13 +200,15 @@ function objectType(node: SchemaNode, place: string): SchemaObject {
   };
 }
 
-/** Schemas are large, and each rule asks for that of its place. */
+/** Caches minimum sizes, because schemas are large and each rule needs the size of its own node. */
 const smallest = new WeakMap<SchemaNode, { readonly bytes: number | undefined }>();
 
-/** `"":` and a comma. */
+/** The overhead of a field besides its name, in bytes: `"":` and a comma. */
 const aroundField = 4;
 
-/** Undefined: it has no type for expressions. */
+/**
+ * Returns the size of the smallest valid value as JSON, or undefined if the schema has no CEL type.
+ */
 function bytesMinOf(node: SchemaNode): number | undefined {
   const known = smallest.get(node);
   if (known !== undefined) return known.bytes;

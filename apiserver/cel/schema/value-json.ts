@@ -1,4 +1,4 @@
-// Values of CEL as JSON: what a policy makes of an object.
+// Converts CEL values to JSON, for the results of mutating admission policies.
 import { setKey } from '../../object/json.js';
 import type { Json, JsonObject } from '../../object/kube-object.js';
 import { Failure } from '../run/failure.js';
@@ -6,7 +6,7 @@ import { look, OverBudget, withStrength } from '../run/frame.js';
 import { shownValue } from '../run/shown.js';
 import { Dictionary, Foreign, List, Optional, Uint, type Value } from '../run/values.js';
 
-/** A Failure: there is no JSON for it. */
+/** Returns an error if the value has no JSON representation or is too large. */
 export function jsonOf(value: Value): Json | Failure {
   try {
     return withStrength(() => read(value));
@@ -16,7 +16,10 @@ export function jsonOf(value: Value): Json | Failure {
   }
 }
 
-/** Texts are shared, and a result may have one a thousand times: with these all of it is no longer than a request's body. */
+/**
+ * A result can reference the same string many times. Charging at this rate limits the total to
+ * about the size of a request body.
+ */
 const charactersPerLook = 8;
 
 function read(value: Value): Json | Failure {

@@ -1,8 +1,8 @@
-// The place in an expression that the parser has come to. Mistakes are worded as ANTLR does for cel-go.
+// The parser's position in the token stream. Error messages match those of cel-go's ANTLR parser.
 import { tokensOf, type Token } from './lexer.js';
 import type { Mistake, Source } from './source.js';
 
-/** Thrown once a mistake is noted that leaves nothing to go on with. */
+/** Thrown after an unrecoverable syntax error has been recorded. */
 export class Stop extends Error {}
 
 export class Cursor {
@@ -10,7 +10,9 @@ export class Cursor {
   readonly #end: Token;
   readonly #tokens: readonly Token[];
   #index = 0;
-  /** What may stand behind the expression that is being read; the innermost last. */
+  /**
+   * A stack of the tokens that may follow each expression being parsed, with the innermost last.
+   */
   readonly #follows: (readonly string[])[] = [['<EOF>']];
 
   constructor(source: Source) {
@@ -18,7 +20,7 @@ export class Cursor {
     this.#end = { type: 'end', text: '<EOF>', at: source.points.length };
   }
 
-  /** Undefined: there are no more. */
+  /** Returns the token `count` positions ahead, or undefined past the end. */
   after(count: number): Token | undefined {
     return this.#tokens[this.#index + count];
   }
@@ -55,7 +57,7 @@ export class Cursor {
     throw new Stop();
   }
 
-  /** Reads an expression, or several, with these behind each. */
+  /** Runs `read` with `follows` as the tokens that may come after each expression. */
   before<T>(follows: readonly string[], read: () => T): T {
     this.#follows.push(follows);
     const found = read();
@@ -63,7 +65,10 @@ export class Cursor {
     return found;
   }
 
-  /** One token too many is told and left out, as ANTLR does. `others` could stand here, too. */
+  /**
+   * Consumes the expected token. Like ANTLR, it reports and skips a single extraneous token.
+   * `others` lists the alternatives for the error message.
+   */
   expect(text: string, ...others: readonly string[]): Token {
     const found = this.take(text);
     if (found) return found;

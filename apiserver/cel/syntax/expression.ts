@@ -1,8 +1,8 @@
-// What an expression is made of, after macros have become loops. Read next: parser.ts, ../check/checker.ts.
+// The CEL abstract syntax tree, after macros have been expanded to comprehensions.
 import type { Value } from '../run/values.js';
 
 interface Placed {
-  /** Where mistakes in it are shown. */
+  /** The code point offset at which errors in this node are reported. */
   readonly at: number;
 }
 
@@ -13,7 +13,7 @@ export interface Literal extends Placed {
 
 export interface Identifier extends Placed {
   readonly type: 'identifier';
-  /** `.a` begins with a dot: it is the outermost of that name. */
+  /** A leading dot, as in `.a`, refers to the outermost declaration of the name. */
   readonly name: string;
 }
 
@@ -21,14 +21,14 @@ export interface Select extends Placed {
   readonly type: 'select';
   readonly operand: Expression;
   readonly field: string;
-  /** `has(operand.field)` */
+  /** True for a presence test, `has(operand.field)`. */
   readonly isTest: boolean;
 }
 
 export interface Call extends Placed {
   readonly type: 'call';
   readonly name: string;
-  /** `target.name(…)` */
+  /** The receiver in `target.name(…)`. */
   readonly target?: Expression;
   readonly args: readonly Expression[];
 }
@@ -36,7 +36,7 @@ export interface Call extends Placed {
 export interface ListLiteral extends Placed {
   readonly type: 'list';
   readonly items: readonly Expression[];
-  /** Items written `?item`: left out when they have no value. */
+  /** The indexes of items written as `?item`, which are omitted if they have no value. */
   readonly optional: ReadonlySet<number>;
 }
 
@@ -63,10 +63,13 @@ export interface ObjectLiteral extends Placed {
   readonly fields: readonly Field[];
 }
 
-/** Goes over `range`, as long as `condition` holds, and makes a new `accumulator` by `step` each time. */
+/**
+ * A comprehension. Iterates over `range` while `condition` holds, and assigns `step` to
+ * `accumulator` in each iteration.
+ */
 export interface Loop extends Placed {
   readonly type: 'loop';
-  /** The item, or the key of a map; with a second variable the index, or the key. */
+  /** The list item or map key. If there is a second variable, this is the list index or map key. */
   readonly variable: string;
   readonly second: string | undefined;
   readonly range: Expression;

@@ -1,4 +1,4 @@
-// Text into tokens. What is none is a mistake that is told and skipped, as ANTLR does for cel-go.
+// The CEL lexer. Like cel-go's ANTLR lexer, it reports and skips unrecognized input.
 import type { Mistake, Source } from './source.js';
 
 export type TokenType =
@@ -11,7 +11,6 @@ export interface Token {
 }
 
 const symbols = '== != <= >= && || [ ] { } ( ) . , - ! ? : + * / % < >'.split(' ');
-/** Words of the grammar itself. */
 const words: ReadonlySet<string> = new Set(['in', 'true', 'false', 'null']);
 
 const patterns: readonly (readonly [TokenType, RegExp])[] = [
@@ -24,7 +23,10 @@ const patterns: readonly (readonly [TokenType, RegExp])[] = [
   ['quoted', /`[a-zA-Z0-9_.\-/ ]+`/y],
 ];
 
-/** Triple quotes before single ones; raw texts know no escapes. */
+/**
+ * Builds the pattern for a string literal. Triple quotes are tried first; raw strings have no
+ * escapes.
+ */
 function stringPattern(raw: string, plain: string): RegExp {
   const escape = String.raw`\\(?:[abfnrtv"'\\?\x60]|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[xX][0-9a-fA-F]{2}|[0-3][0-7]{2})`;
   const quotes = ['"', "'"];
@@ -39,10 +41,13 @@ function stringPattern(raw: string, plain: string): RegExp {
 
 const blank = /(?:[\t\n\f\r ]+|\/\/[^\n]*)+/y;
 
-/** With a third quote behind it: the beginning of a text whose end was looked for in all the rest. No expression has that. */
+/**
+ * An empty string followed by a third quote is an unclosed triple-quoted string, and matching it
+ * scanned the rest of the input. No valid expression has one, so the lexer stops after a few.
+ */
 const emptyText = /^[bBrR]*(?:""|'')$/;
 const unclosedMax = 3;
-/** More than are ever told. */
+/** The lexer stops at this many errors, which is more than are ever reported. */
 const mistakesMax = 1_000;
 
 export function tokensOf(source: Source, mistakes: Mistake[]): readonly Token[] {
@@ -88,7 +93,10 @@ function tokenAt(text: string, index: number, at: number): Token | undefined {
   return symbol === undefined ? undefined : { type: 'symbol', text: symbol, at };
 }
 
-/** Up to where it could not go on: half an operator with what stands there instead, a text without its end. */
+/**
+ * Returns the text to report as unrecognized: half an operator with the next character, an unclosed
+ * string, or a single character.
+ */
 function unknownAt(text: string, index: number): string {
   const first = String.fromCodePoint(text.codePointAt(index) ?? 0);
   if ('|&='.includes(first)) return text.slice(index, index + 2);

@@ -1,12 +1,12 @@
-// Literals: numbers in their range, and texts without their quotes and escapes.
+// Parses literals: checks the range of numbers, and unquotes and unescapes strings and bytes.
 import { Uint, type Value } from '../run/values.js';
 import { intMax, intMin, uintMax } from '../run/numbers.js';
 import type { Token } from './lexer.js';
 
-/** A text says what is wrong with it. */
+/** The parsed value, or an error message. */
 export type Read = { readonly value: Value } | string;
 
-/** `sign`: '-' stands before it, and belongs to the number. */
+/** Parses a number. `sign` is '-' if a minus sign precedes the token and is part of the literal. */
 export function readNumber({ type, text }: Token, sign = ''): Read {
   if (type === 'double') {
     const value = Number(sign + text);
@@ -45,7 +45,7 @@ const named: Readonly<Record<string, string>> = {
 const codeOf = (hex = '', octal = ''): number =>
   hex === '' ? parseInt(octal, 8) : parseInt(hex, 16);
 
-/** Undefined: half a surrogate pair, or beyond Unicode. */
+/** Returns undefined if an escape denotes a surrogate or is beyond the Unicode range. */
 function unescaped(text: string): string | undefined {
   const wrong: number[] = [];
   const value = text.replace(
@@ -62,7 +62,7 @@ function unescaped(text: string): string | undefined {
   return wrong.length === 0 ? value : undefined;
 }
 
-/** `\xff` is a byte, all else is UTF-8. */
+/** Hex and octal escapes such as `\xff` are single bytes; everything else is encoded as UTF-8. */
 function unescapedBytes(text: string): Uint8Array {
   const parts: Uint8Array[] = [];
   let from = 0;

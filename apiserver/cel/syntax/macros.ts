@@ -1,15 +1,15 @@
-// Macros: calls that are written as others before anybody evaluates them. Most become loops. The shapes are cel-go's, for what a
-// rule may cost and how mistakes are told depend on them.
+// Expands CEL macros at parse time, mostly into comprehensions. The expansions match cel-go's,
+// because costs and error messages depend on them.
 import type { Call, Expression, Identifier, Loop, Select } from './expression.js';
 
-/** A mistake, told at an argument. */
+/** An error in a macro call, positioned at the offending argument. */
 export interface MacroMistake {
   readonly at: number;
   readonly message: string;
 }
 
 interface MacroCall {
-  /** Of what is made anew. */
+  /** The offset given to generated nodes. */
   readonly at: number;
   readonly target: Expression | undefined;
   readonly args: readonly Expression[];
@@ -27,7 +27,7 @@ export const accumulatorName = '@result';
 const oldAccumulatorName = '__result__';
 const unused = '#unused';
 
-/** Makes expressions at one place. */
+/** Creates AST nodes that share one source offset. */
 class Builder {
   readonly #at: number;
   constructor(at: number) {
@@ -70,7 +70,7 @@ class Builder {
     return { type: 'loop', at: this.#at, ...parts };
   }
 
-  /** `result`, where `name` stands for `value`: a loop that never turns. */
+  /** Binds `name` to `value` within `result`, using a comprehension with no iterations. */
   bind(name: string, value: Expression, result: Expression): Loop {
     return this.loop({
       variable: unused,
@@ -99,7 +99,7 @@ interface Variables {
   readonly second: string | undefined;
 }
 
-/** The names that a loop gives its items. */
+/** Validates and returns the names of a comprehension's iteration variables. */
 function variablesOf(args: readonly Expression[], noName: string): Variables | MacroMistake {
   const names: string[] = [];
   for (const arg of args) {
@@ -117,7 +117,7 @@ function variablesOf(args: readonly Expression[], noName: string): Variables | M
 
 type Folded = Pick<Loop, 'start' | 'condition' | 'step' | 'result'>;
 
-/** Is given what follows the variables. */
+/** Builds a comprehension's body from the arguments that follow its variables. */
 type Fold = (build: Builder, rest: readonly Expression[], names: Variables) => Folded;
 
 const noIdentifier = 'argument is not an identifier';
@@ -125,14 +125,15 @@ const loop =
   (variables: 1 | 2, fold: Fold, noName = 'argument must be a simple name'): Expand =>
   ({ target, args }, build) => {
     const names = variablesOf(args.slice(0, variables), noName);
-    if ('message' in names || target === undefined) return names as MacroMistake; // as: macros of loops have a target
+    // Safe because comprehension macros always have a target.
+    if ('message' in names || target === undefined) return names as MacroMistake;
     const folded = fold(build, args.slice(variables), names);
     return build.loop({ ...names, range: target, accumulator: accumulatorName, ...folded });
   };
 
 const isTrue = (build: Builder): Expression => build.literal(true);
 
-/** The first argument is a condition where there are two. */
+/** Builds a comprehension that collects items. With two arguments, the first is a filter. */
 const collecting = (
   build: Builder,
   [first, second]: readonly Expression[],
@@ -197,7 +198,7 @@ const transformMapEntry = (build: Builder, rest: readonly Expression[]): Folded 
     build.call('cel.@mapInsert', build.accumulator, entry),
   );
 
-/** `target.optMap(v, f)`: f of the value, if there is one. */
+/** Expands `target.optMap(v, f)` and `optFlatMap`, which evaluate `f` only if there is a value. */
 const ofOptional =
   (wrap: (build: Builder, value: Expression) => Expression): Expand =>
   ({ target, args: [name, value] }, build) => {
@@ -213,7 +214,7 @@ const ofOptional =
 
 const unsorted = ['literal', 'map', 'object'];
 
-/** `list.sortBy(x, key)`: by the list of its keys. */
+/** Expands `list.sortBy(x, key)` to a sort by a separately computed list of keys. */
 const sortBy: Expand = ({ target, args: [name, key] }, build) => {
   if (target !== undefined && unsorted.includes(target.type))
     return {
@@ -222,7 +223,8 @@ const sortBy: Expand = ({ target, args: [name, key] }, build) => {
         'sortBy can only be applied to a list, identifier, comprehension, call or select expression',
     };
   const names = variablesOf(name === undefined ? [] : [name], noIdentifier);
-  if ('message' in names || target === undefined || key === undefined) return names as MacroMistake; // as: macros of lists have a target
+  // Safe because `sortBy` always has a target and a key.
+  if ('message' in names || target === undefined || key === undefined) return names as MacroMistake;
   const sorted = build.name('@__sortBy_input__');
   const accumulator = accumulatorName;
   const keys = build.loop({ ...names, range: sorted, accumulator, ...map(build, [key]) });
@@ -267,7 +269,7 @@ const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
   ],
 ]);
 
-/** Undefined: it is a call like others. */
+/** Returns the expansion or an error, or undefined if the call is not a macro. */
 export function expandMacro(call: Call): Expression | MacroMistake | undefined {
   const { name, target, args, at } = call;
   const found = macros

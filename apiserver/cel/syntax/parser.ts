@@ -1,5 +1,5 @@
-// CEL's grammar by recursive descent. Mistakes are told in the words of cel-go's parser; after one that cannot be skipped the rest
-// is not read.
+// A recursive descent parser for CEL. Error messages match cel-go's. Parsing stops at the first
+// unrecoverable error.
 import type { Expression } from './expression.js';
 import { Cursor, Stop } from './cursor.js';
 import { PrimaryParser } from './primary-parser.js';
@@ -72,7 +72,7 @@ class Parser {
     return { type: 'call', at: question.at, name: '_?_:_', args: [condition, yes, no] };
   }
 
-  /** A row of terms with one operator between them: `a || b || c`. */
+  /** Parses a chain of terms joined by one logical operator, such as `a || b || c`. */
   #logical(operator: string, operand: () => Expression): Expression {
     const row: Term[] = [{ at: -1, expression: operand() }];
     for (let found = this.#cursor.take(operator); found; found = this.#cursor.take(operator))
@@ -88,7 +88,7 @@ class Parser {
     );
   }
 
-  /** cel-go's grammar has a rule for relations and one for all arithmetic; each counts how deep it is in itself. */
+  /** Tracks recursion depth as cel-go does: separately for its relation and arithmetic rules. */
   #within(rule: 'relation' | 'sum', read: () => Expression): Expression {
     if (++this.#depths[rule] > this.#limits.depthMax) this.#stopTooDeep();
     const expression = read();
@@ -146,7 +146,7 @@ class Parser {
     let operand = this.#primary.read();
     for (let count = 1; this.#cursor.is('.') || this.#cursor.is('['); count++) {
       operand = this.#cursor.is('.') ? this.#select(operand) : this.#at(operand);
-      // What is called is a level of its own.
+      // A method call counts as one more level.
       const depth = operand.type === 'call' && operand.target !== undefined ? count + 1 : count;
       if (depth <= this.#limits.depthMax) continue;
       this.#cursor.mistakes.push({ at: -1, message: 'max recursion depth exceeded' });
@@ -180,14 +180,14 @@ class Parser {
 }
 
 interface Term {
-  /** Of the operator before it. */
+  /** The offset of the preceding operator. */
   readonly at: number;
   readonly expression: Expression;
 }
 
 /**
- * Neighbours are joined, then the pairs, and so on: a row may have tens of thousands of terms, and what walks an expression goes down it by
- * recursion.
+ * Builds a balanced tree by joining neighboring terms repeatedly. A chain can have tens of
+ * thousands of terms, and later passes walk the tree recursively.
  */
 function joined(name: string, row: readonly Term[]): Expression {
   const pairs: Term[] = [];

@@ -1,4 +1,4 @@
-// The parts that an expression has directly.
+// Lists the direct children of an AST node.
 import type { Expression } from './expression.js';
 
 export function partsOf(expression: Expression): readonly Expression[] {

@@ -1,4 +1,4 @@
-// What an expression is built from: literals, names, calls, lists, maps and objects.
+// Parses primary expressions: literals, identifiers, calls, lists, maps and objects.
 import type { Cursor } from './cursor.js';
 import type { Entry, Expression, Field } from './expression.js';
 import type { Token } from './lexer.js';
@@ -11,7 +11,7 @@ const reserved: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Whether a variable may have this name. */
+/** Returns true if `name` is a valid variable name. */
 export const isIdentifier = (name: string): boolean =>
   /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) &&
   !reserved.has(name) &&
@@ -24,7 +24,7 @@ const constants = new Map([
 
 const anExpression =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
-/** ANTLR lists what is expected in the grammar's order. */
+/** ANTLR lists the expected tokens in grammar order. */
 const anArgument = anExpression.replace("'(',", "'(', ')',");
 const anIndex = anExpression.replace("'!',", "'!', '?',");
 const beginsExpression = ({ type, text }: Token): boolean =>
@@ -32,7 +32,7 @@ const beginsExpression = ({ type, text }: Token): boolean =>
     ? ['[', '{', '(', '.', '-', '!'].includes(text) || constants.has(text)
     : type !== 'end' && type !== 'quoted';
 
-/** The grammar around it, for what stands within. */
+/** The rules of the main parser, used for nested expressions. */
 interface Around {
   readonly expression: () => Expression;
   readonly unary: () => Expression;
@@ -47,7 +47,7 @@ export class PrimaryParser {
     this.#around = around;
   }
 
-  /** Undefined: there is none. */
+  /** Consumes a plain or backquoted field name. Returns undefined if there is none. */
   fieldName(): Token | undefined {
     const { type, text, at } = this.#cursor.token;
     if (type === 'identifier') return this.#cursor.next();
@@ -56,13 +56,13 @@ export class PrimaryParser {
     return { type, text: text.slice(1, -1), at };
   }
 
-  /** Behind a dot. */
+  /** Reports a missing field name after a dot. */
   stopWithoutName(): never {
     const { type, text } = this.#cursor.token;
     return this.#cursor.stop(`no viable alternative at input '.${type === 'end' ? '' : text}'`);
   }
 
-  /** `a[…]`, or behind the question mark of `a[?…]`. */
+  /** Parses the index in `a[…]` or `a[?…]`. */
   index(isOptional: boolean): Expression {
     const { token } = this.#cursor;
     return this.#cursor.before([']'], () =>
@@ -70,7 +70,7 @@ export class PrimaryParser {
     );
   }
 
-  /** A macro, perhaps. */
+  /** Expands the call if it is a macro. */
   call(call: Extract<Expression, { type: 'call' }>): Expression {
     const made = expandMacro(call);
     if (made === undefined) return call;
@@ -121,7 +121,7 @@ export class PrimaryParser {
     return { type: 'literal', at: token.at, value: null };
   }
 
-  /** A variable, a call, or an object: `a.b.Name{…}`. */
+  /** Parses a variable, a call, or an object literal such as `a.b.Name{…}`. */
   #named(dot: '' | '.'): Expression {
     const { text, at, type } = this.#cursor.next();
     if (type !== 'identifier') {
@@ -136,7 +136,10 @@ export class PrimaryParser {
     return this.call({ type: 'call', at: open.at, name: dot + text, args: this.arguments() });
   }
 
-  /** Undefined, and nothing is read: no `{` follows. */
+  /**
+   * Consumes the type name of an object literal. If no `{` follows, it consumes nothing and returns
+   * undefined.
+   */
   #objectName(first: string): string | undefined {
     let name = first;
     let read = 0;
@@ -203,7 +206,7 @@ export class PrimaryParser {
     return entries;
   }
 
-  /** Items with commas between them. One may stand behind the last, or alone. */
+  /** Parses a comma-separated list up to `end`. Allows a trailing comma, even in an empty list. */
   #until(end: string, readItem: () => void): void {
     let isOver = this.#cursor.is(end) || this.#cursor.take(',') !== undefined;
     if (!isOver)

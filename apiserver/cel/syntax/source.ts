@@ -1,28 +1,29 @@
-// The text of an expression, and mistakes in it as cel-go shows them: the line, and a mark below the place.
+// The source text of an expression. Formats errors as cel-go does, with the source line and a
+// caret.
 export interface Mistake {
-  /** Index into the text's code points; -1: of the expression as a whole. */
+  /** The offset in code points, or -1 if the error concerns the whole expression. */
   readonly at: number;
   readonly message: string;
 }
 
-/** More would not be read. */
+/** The maximum number of errors in one message. */
 export const mistakesMax = 100;
 
 export class Source {
   readonly text: string;
-  /** Code points: what positions count. */
+  /** The text split into code points, which is the unit of all offsets. */
   readonly points: readonly string[];
   readonly #name: string;
 
-  /** `name` stands before the place: `<input>` of what was checked, nothing of what could not be parsed. */
+  /** `name` precedes the line and column in error messages. */
   constructor(text: string, name = '<input>') {
     this.text = text;
-    // A text of ASCII is taken apart without its iterator, which is slow.
+    // Splitting ASCII directly avoids the slow string iterator.
     this.points = /^[\0-\x7f]*$/.test(text) ? text.split('') : Array.from(text);
     this.#name = name;
   }
 
-  /** In the order of their places. */
+  /** Formats the issues in source order. */
   show(mistakes: readonly Mistake[], name = this.#name): string {
     const sorted = [...mistakes].sort((a, b) => a.at - b.at).slice(0, mistakesMax);
     return sorted.map((mistake) => this.#shown(mistake, name)).join('\n');
@@ -45,5 +46,5 @@ export class Source {
   }
 }
 
-/** Takes two columns, as far as cel-go goes: more than one byte in UTF-8. */
+/** cel-go treats every multi-byte UTF-8 character as two columns wide. */
 const isWide = (point: string): boolean => (point.codePointAt(0) ?? 0) > 0x7f;

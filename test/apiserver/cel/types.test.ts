@@ -118,7 +118,7 @@ describe('an expression whose types have no end is told at once:', () => {
     [
       'a value that is used twice, again and again',
       again(60, 'self', () => '.optMap(v, v)'),
-      ['0: expression is too large: macros make more than 100000 parts of it'],
+      ['0: expression is too large: macros expand to more than 100000 nodes'],
     ],
   ])('%s', (_, text, mistakes) => {
     expect(mistakesIn(text)).toEqual(mistakes);
