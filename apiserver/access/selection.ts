@@ -1,5 +1,5 @@
-// What a list, a watch or a deletion of many is narrowed to. Some authorizers allow a node its own Pods and no others, so they look at it;
-// who does not pays nothing for it.
+// The field and label selectors of a list, watch or deletecollection request, for authorizers that
+// use them, such as the Node authorizer. They are parsed lazily, so other authorizers pay nothing.
 import { isPathSegment } from '../object/names.js';
 import { parseFieldSelector, type FieldRequirement } from '../object/field-selector.js';
 import { parseRequirements, type LabelRequirement } from '../object/selector-parser.js';
@@ -9,12 +9,12 @@ export interface Selection {
   readonly labels: readonly LabelRequirement[];
 }
 
-/** Read when somebody asks. What cannot be read narrows nothing. */
+/** Parses the selectors on demand. An invalid selector yields no requirements. */
 export type ReadSelection = () => Selection;
 
 const narrowable = new Set(['list', 'watch', 'deletecollection']);
 
-/** Undefined: it is about all there are. */
+/** Returns undefined if the request has no selectors or its verb does not take any. */
 export function selectionOf(
   verb: string,
   fieldSelector: string,
@@ -35,14 +35,18 @@ function unlessWrong<T>(parse: () => readonly T[]): readonly T[] {
   }
 }
 
-/** Who lists one object by its name may do so with a rule for that name: `kubectl get --watch` does. */
+/**
+ * Returns the name in a `metadata.name` field selector, or an empty string. A rule with
+ * resourceNames can then authorize a list or watch of one object, which `kubectl get --watch`
+ * needs.
+ */
 export function nameSelected(verb: string, fieldSelector: string): string {
   if (verb !== 'list' && verb !== 'watch') return '';
   const [, name = ''] = /(?:^|,)metadata\.name==?([^,=!]+)(?:,|$)/.exec(fieldSelector) ?? [];
   return isPathSegment(name).length === 0 ? name : '';
 }
 
-/** Whether nothing is asked for but objects with this value. */
+/** Returns true if the field selector requires the field at `path` to equal `value`. */
 export const selects = (
   selection: ReadSelection | undefined,
   path: string,

@@ -1,4 +1,5 @@
-// Whence a request comes, for those who let senders take turns.
+// Derives the client's network and connection, which are the keys for fair queuing before
+// authentication.
 import { isIPv6 } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Sender } from '../webhooks/fair-lane.js';
@@ -10,7 +11,10 @@ export const senderOf = ({ remoteAddress = '', remotePort = 0 }: TLSSocket): Sen
 
 const groups = 8;
 
-/** Who has one address of IPv6 has all 2^64 of its network: they count as one. Those of IPv4 stand for themselves. */
+/**
+ * Returns an IPv4 address unchanged, and the /64 prefix of an IPv6 address, because a client with
+ * one IPv6 address controls the whole prefix.
+ */
 export function networkOf(address: string): string {
   if (address.includes('.') || !isIPv6(address)) return address;
   const [left = [], right = []] = address

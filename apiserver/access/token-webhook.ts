@@ -1,5 +1,5 @@
-// Asks another server whose a token is (TokenReview of authentication.k8s.io), when nobody here knows. What it says is remembered, also
-// that it knows nobody; that it could not be asked is not.
+// Webhook token authentication. Tokens that no other authenticator accepts are sent to a webhook in
+// a TokenReview. Positive and negative responses are cached, but failed calls are not.
 import { child, flag, text, texts } from '../kinds/rules/fields.js';
 import { checkTypes, struct, texts as fieldsOfText, type Shape } from '../object/config-file.js';
 import type { JsonObject } from '../object/kube-object.js';
@@ -15,14 +15,20 @@ import type { TokenJudge, TokenVerdict } from './tokens.js';
 
 const timeoutMs = 30_000;
 const tokenLengthMax = 64 * 1024;
-/** Anybody can think of tokens faster than a webhook answers: so many are asked about at a time, and so many wait. */
+/**
+ * Limits on concurrent and queued webhook calls, because a client can invent tokens faster than a
+ * webhook can review them.
+ */
 const askingMax = 64;
 const waitingMax = 1_000 - askingMax;
-/** The server itself. */
+/** The client address for reviews that do not come from a connection. */
 const own: Sender = { address: '', connection: '' };
 
 const list: Shape = { list: 'string' };
-/** Of an answer: a group that is lost could be the one that somebody is kept out by. */
+/**
+ * The response is type-checked, because silently dropping a malformed group could bypass a rule
+ * that denies that group.
+ */
 const answerShape = struct('TokenReview', {
   status: struct('TokenReviewStatus', {
     authenticated: 'bool',
@@ -40,23 +46,26 @@ export interface TokenWebhookOptions {
   readonly place: WebhookPlace;
   readonly client: WebhookClient;
   readonly version: 'v1' | 'v1beta1';
-  /** What this API is called; a webhook that names no audience speaks for it. */
+  /** The API server's audiences, which apply if the webhook's response lists none. */
   readonly audiences: readonly string[];
   readonly rememberedMs: number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 
-/** A token, and for whom it should be. */
+/** A token and the requested audiences. */
 type Question = readonly [string, readonly string[]];
 
 export class TokenWebhook implements TokenJudge {
   readonly #options: TokenWebhookOptions;
   readonly #known: Remembered<TokenVerdict>;
-  /** Apart from those of users: anybody can make up so many that the others are forgotten. */
-  readonly #nobodys: Remembered<TokenVerdict | 'nobody'>;
-  /** Many requests may come with a token before the first answer. */
-  readonly #asking = new Map<string, Promise<TokenVerdict | 'nobody'>>();
+  /**
+   * Negative results have their own cache, so that a flood of invalid tokens cannot evict valid
+   * ones.
+   */
+  readonly #nobodys: Remembered<TokenVerdict | 'unknown'>;
+  /** Reviews in flight. Concurrent requests with the same token share one. */
+  readonly #asking = new Map<string, Promise<TokenVerdict | 'unknown'>>();
   readonly #lane = new FairLane(askingMax, waitingMax);
 
   constructor(options: TokenWebhookOptions) {
@@ -74,16 +83,16 @@ export class TokenWebhook implements TokenJudge {
     const id = JSON.stringify([token, audiences]);
     const known = this.#known.get(id) ?? this.#nobodys.get(id);
     const verdict = known ?? (await this.#ask(id, sender, [token, audiences]));
-    return verdict === 'nobody' ? undefined : verdict;
+    return verdict === 'unknown' ? undefined : verdict;
   }
 
-  async #ask(id: string, sender: Sender, question: Question): Promise<TokenVerdict | 'nobody'> {
+  async #ask(id: string, sender: Sender, question: Question): Promise<TokenVerdict | 'unknown'> {
     const asked = this.#asking.get(id) ?? this.#reviewInTurn(sender, question);
     this.#asking.set(id, asked);
     try {
       const verdict = await asked;
       const { rememberedMs } = this.#options;
-      if (verdict !== 'nobody' && verdict.type === 'user')
+      if (verdict !== 'unknown' && verdict.type === 'user')
         this.#known.add(id, verdict, rememberedMs);
       else this.#nobodys.add(id, verdict, rememberedMs);
       return verdict;
@@ -94,11 +103,11 @@ export class TokenWebhook implements TokenJudge {
     }
   }
 
-  async #reviewInTurn(sender: Sender, question: Question): Promise<TokenVerdict | 'nobody'> {
+  async #reviewInTurn(sender: Sender, question: Question): Promise<TokenVerdict | 'unknown'> {
     try {
       await this.#lane.enter(sender);
     } catch (error) {
-      throw new Error('too many tokens wait for the token webhook', { cause: error });
+      throw new Error('too many token reviews are queued for the webhook', { cause: error });
     }
     try {
       return await this.#review(question);
@@ -107,7 +116,7 @@ export class TokenWebhook implements TokenJudge {
     }
   }
 
-  async #review([token, audiences]: Question): Promise<TokenVerdict | 'nobody'> {
+  async #review([token, audiences]: Question): Promise<TokenVerdict | 'unknown'> {
     const { client, place, version, signal, clock } = this.#options;
     const review = {
       kind: 'TokenReview',
@@ -127,11 +136,11 @@ export class TokenWebhook implements TokenJudge {
     const meant = audiences.filter((one) =>
       (named.length > 0 ? named : this.#options.audiences).includes(one),
     );
-    if (meant.length === 0) return 'nobody';
+    if (meant.length === 0) return 'unknown';
     if (flag(status, 'authenticated'))
       return { type: 'user', user: userOf(child(status, 'user')), audiences: meant };
     const why = text(status, 'error');
-    return why === '' ? 'nobody' : { type: 'refused', why };
+    return why === '' ? 'unknown' : { type: 'refused', why };
   }
 }
 

@@ -1,20 +1,21 @@
-// Bearer tokens. The static ones come from --token-auth-file, CSV lines `token,user,uid,"group1,group2"`
-// as kube-apiserver reads them (csvauthtoken). Tokens are looked up by digest: timing says nothing of them.
+// Bearer token interfaces, and the static tokens of --token-auth-file. As in kube-apiserver, the
+// file has CSV lines of the form `token,user,uid,"group1,group2"`. Tokens are looked up by digest,
+// so that timing does not reveal them.
 import { hash } from 'node:crypto';
 import type { Sender } from '../webhooks/fair-lane.js';
 import type { UserInfo } from '../object/user-info.js';
 import { authenticated } from './implied-groups.js';
 
 export interface TokenAuthenticator {
-  /** Undefined: nobody's token. */
+  /** Returns undefined if the token is unknown. */
   authenticateToken(token: string): UserInfo | undefined | Promise<UserInfo | undefined>;
 }
 
-/** What should be known of a token that is good, and better replaced. */
+/** Notices about a token that is valid but should be replaced. */
 export interface TokenNotes {
-  /** For the audit log. */
+  /** Audit annotations. */
   readonly annotations: Readonly<Record<string, string>>;
-  /** For whoever came with it. */
+  /** Warnings for the client. */
   readonly warnings: readonly string[];
 }
 
@@ -25,14 +26,15 @@ export type TokenVerdict =
       readonly audiences: readonly string[];
       readonly notes?: TokenNotes | undefined;
     }
-  /** In kube-apiserver's words. */
+  /** `why` uses kube-apiserver's wording. */
   | { readonly type: 'refused'; readonly why: string };
 
-/** Of tokens that say, or whose maker says, for whom they are. */
+/** Authenticates tokens whose audiences are stated by the token itself or by its issuer. */
 export interface TokenJudge {
   /**
-   * `audiences`: one of them is to be meant. `sender`: of the request that came with the token. Undefined: it is none of the tokens
-   * that are known here.
+   * Returns undefined if this authenticator does not recognize the token.
+   * @param audiences The token must be valid for at least one of these.
+   * @param sender The client that presented the token.
    */
   authenticate(
     token: string,
@@ -59,7 +61,7 @@ export class StaticTokens implements TokenAuthenticator {
 
 const digest = (token: string): string => hash('sha256', token, 'base64');
 
-/** Throws an Error that names the line. */
+/** @throws Error with the line number if a line is invalid. */
 export function parseTokenFile(text: string): Map<string, UserInfo> {
   const users = new Map<string, UserInfo>();
   for (const [index, line] of text.split(/\r?\n/).entries()) {
@@ -80,7 +82,7 @@ export function parseTokenFile(text: string): Map<string, UserInfo> {
   return users;
 }
 
-/** RFC 4180 fields of one line; quotes double inside quotes. */
+/** Splits one line into RFC 4180 fields. A doubled quote inside quotes is a literal quote. */
 function csvFields(line: string): string[] {
   const fields: string[] = [];
   const field = /\s*(?:"((?:[^"]|"")*)"|([^,]*))(,|$)/y;

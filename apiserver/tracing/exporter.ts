@@ -1,5 +1,6 @@
-// Sends the ways of requests as spans to a collector (OTLP over gRPC), through OpenTelemetry's own packages. This file loads them: it is
-// imported when --tracing-config-file is given. Which requests, and whose trace they go on with, is decided as in kube-apiserver.
+// Exports request traces to an OTLP collector over gRPC. This module loads the OpenTelemetry
+// packages, so it is imported only if --tracing-config-file is set. Sampling and trace context
+// propagation follow kube-apiserver.
 import { credentials } from '@grpc/grpc-js';
 import {
   createTraceState,
@@ -21,20 +22,20 @@ import { routeOf } from './route.js';
 import type { TracingConfig } from './tracing-config.js';
 
 export interface SpanExport {
-  /** Sends what is left, if the collector answers. */
+  /** Flushes the remaining spans, if the collector is reachable. */
   close(): Promise<void>;
 }
 
 interface ExportParts {
   readonly recorded: Recorded;
   readonly config: TracingConfig;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
-  /** The first time that spans are lost after some were taken. */
+  /** Called for the first failure in a series of failed exports. */
   readonly tellFailure: (error: unknown) => void;
 }
 
-/** Begins at once. */
+/** Starts recording requests and exporting their spans. */
 export function exportSpans({ recorded, config, random, tellFailure }: ExportParts): SpanExport {
   const { endpoint, samplingRate } = config;
   const exporter = new OTLPTraceExporter({
@@ -51,7 +52,7 @@ export function exportSpans({ recorded, config, random, tellFailure }: ExportPar
     spanProcessors: [new BatchSpanProcessor({ exporter: heard(exporter, tellFailure) })],
   });
   const tracer = provider.getTracer('frontdesk');
-  /** Requests that chance has picked. */
+  /** The IDs of requests that were selected by random sampling. */
   const picked = new Set<string>();
   const journeys = new Journeys((journey) => {
     const isPicked = picked.delete(journey.request.id);
@@ -77,7 +78,7 @@ export function exportSpans({ recorded, config, random, tellFailure }: ExportPar
   };
 }
 
-/** Of an exporter that fails all the time one hears once. */
+/** Wraps an exporter to report failures. Consecutive failures are reported once. */
 function heard(exporter: SpanExporter, tellFailure: (error: unknown) => void): SpanExporter {
   let isFailing = false;
   return {
@@ -94,7 +95,7 @@ function heard(exporter: SpanExporter, tellFailure: (error: unknown) => void): S
   };
 }
 
-/** One for the request, and one in it for each of its steps. */
+/** Creates a span for the request and a child span for each of its steps. */
 function toSpans(tracer: Tracer, journey: Journey): void {
   const { request, steps, endMs, code = 0, message } = journey;
   const client = clientOf(journey);
@@ -125,7 +126,10 @@ function clientOf({ trace: client }: Journey): SpanContext | undefined {
   };
 }
 
-/** Names of OpenTelemetry's conventions where they have one; `audit-id` is kube-apiserver's. */
+/**
+ * Attribute names follow the OpenTelemetry semantic conventions where those define one. `audit-id`
+ * is kube-apiserver's name.
+ */
 function attributesOf({
   request,
   user,

@@ -1,7 +1,11 @@
-// What a request's span is called: the form of its path, as kube-apiserver has it, so that spans of one kind can be counted.
+// Names a request's span after its route template, as kube-apiserver does, so that similar spans
+// can be aggregated.
 import { parseRequestInfo, type RequestInfo } from '../http/stages/request-info.js';
 
-/** `GET /api/v1/namespaces/{:namespace}/pods/{:name}`; of anything that is no resource only the method. */
+/**
+ * Returns a name such as `GET /api/v1/namespaces/{:namespace}/pods/{:name}`, or only the method for
+ * a non-resource request.
+ */
 export function routeOf({ method, path }: { method: string; path: string }): string {
   const info = infoOf(method, path);
   if (info?.type !== 'resource') return method;
@@ -20,7 +24,7 @@ function infoOf(method: string, path: string): RequestInfo | undefined {
   try {
     return parseRequestInfo(method, bare, search);
   } catch {
-    // It was refused for that.
+    // The path is malformed, and the request was rejected for that reason.
     return undefined;
   }
 }

@@ -1,4 +1,5 @@
-// The file of --tracing-config-file, as kube-apiserver has it: where spans go to, and how many of the requests are recorded.
+// Parses the TracingConfiguration of --tracing-config-file, which sets the collector endpoint and
+// the sampling rate.
 import { readFile } from 'node:fs/promises';
 import { UsageError } from '../flags/config.js';
 import {
@@ -10,9 +11,11 @@ import {
 import { decodeText } from '../object/text-encoding.js';
 
 export interface TracingConfig {
-  /** gRPC target without TLS: `host:port` or `unix:///path`. */
+  /** A plaintext gRPC target: `host:port` or `unix:///path`. */
   readonly endpoint: string;
-  /** 0: only requests whose client records its own trace. */
+  /**
+   * The fraction of requests to sample. At 0, only requests with a sampled parent span are traced.
+   */
   readonly samplingRate: number;
 }
 
@@ -22,7 +25,7 @@ const configuration: ConfigKind = {
 };
 const perMillion = 1_000_000;
 
-/** Throws UsageError. */
+/** @throws UsageError if the file is unreadable or invalid. */
 export async function readTracingConfig(path: string): Promise<TracingConfig> {
   try {
     return tracingConfig(decodeText(await readFile(path)));
@@ -32,7 +35,7 @@ export async function readTracingConfig(path: string): Promise<TracingConfig> {
   }
 }
 
-/** Throws an Error that says what is wrong. */
+/** @throws Error if the configuration is invalid. */
 export function tracingConfig(text: string): TracingConfig {
   const { endpoint, samplingRatePerMillion: rate = 0 } = readConfigFile(text, configuration);
   if (typeof rate !== 'number' || !Number.isInteger(rate) || rate < 0 || rate > perMillion)
@@ -40,13 +43,16 @@ export function tracingConfig(text: string): TracingConfig {
   return { endpoint: targetOf(endpoint ?? 'localhost:4317'), samplingRate: rate / perMillion };
 }
 
-/** `dns://` is what a bare address means anyway (grpc/doc/naming.md). */
+/**
+ * Normalizes a gRPC target. An address without a scheme is equivalent to `dns://`
+ * (grpc/doc/naming.md).
+ */
 function targetOf(endpoint: unknown): string {
   const [, scheme = 'dns', rest = ''] =
     typeof endpoint === 'string' ? (/^(?:([\w-]+):\/\/)?(.+)$/.exec(endpoint) ?? []) : [];
   if (rest === '') throw new Error('endpoint must be an address, such as localhost:4317');
   if (scheme === 'unix') return `unix://${rest}`;
   if (scheme !== 'dns')
-    throw new Error(`endpoint has the scheme ${scheme}: there are none, dns and unix`);
+    throw new Error(`endpoint has the unsupported scheme ${scheme}: use dns, unix or no scheme`);
   return rest.slice(rest.lastIndexOf('/') + 1);
 }

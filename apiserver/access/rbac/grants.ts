@@ -1,28 +1,29 @@
-// Grants: what the bindings of one namespace give to whom. A binding may name 20,000 subjects, and each of them has hardly another: they
-// share one list of what it gives. Who has many grants has maps of his own, so that each of his roles is found once.
+// Indexes the role bindings of one namespace by subject. A binding may name 20,000 subjects that
+// have no other binding, so those subjects share one grant list. A subject with many grants gets
+// its own maps, so that each of its roles is visited once.
 
 export interface RoleRef {
   readonly kind: string;
   readonly name: string;
-  /** Of a Role. */
+  /** Undefined for a ClusterRole. */
   readonly namespace: string | undefined;
 }
 
 export interface Grant {
   readonly role: RoleRef;
-  /** `name`, or `namespace/name`. */
+  /** The binding's `name` or `namespace/name`. */
   readonly binding: string;
-  /** What the binding calls the subject: User, Group or ServiceAccount. */
+  /** The subject's kind in the binding: User, Group or ServiceAccount. */
   readonly subjectKind: string;
 }
 
 type Few = readonly Grant[];
-/** Role -> binding -> grant. */
+/** Grants by role key and then by binding. */
 type Many = Map<string, Map<string, Grant>>;
 
 const fewMax = 8;
 
-/** Different for each role. */
+/** Returns a key that is unique across Roles and ClusterRoles. */
 export const roleKey = ({ name, namespace }: RoleRef): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
 
@@ -37,7 +38,7 @@ export class Grants {
     return this.#bySubject.has(subject);
   }
 
-  /** `given`: one grant, in a list that subjects may share. */
+  /** @param sharedList A list of one grant, which several subjects may share. */
   add(subject: string, given: readonly [Grant]): void {
     const held = this.#bySubject.get(subject);
     if (held instanceof Map) addTo(held, given[0]);
@@ -67,7 +68,7 @@ export class Grants {
       : held?.some((grant) => isSame(grant.role, role)) === true;
   }
 
-  /** One for each role. */
+  /** Yields one grant for each role that is bound to the subject. */
   *of(subject: string): Generator<Grant> {
     const held = this.#bySubject.get(subject);
     if (held === undefined) return;

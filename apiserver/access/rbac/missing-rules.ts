@@ -1,11 +1,11 @@
-// Nobody gives what he does not have: which of some rules go beyond those that a user holds himself, as the refusal of a role or
-// binding lists them.
+// Privilege escalation prevention for RBAC. Computes the permissions in a set of rules that the
+// user does not already hold, formatted for the error that rejects a role or binding.
 import type { Steps } from '../../object/steps.js';
 import type { UserInfo } from '../../object/user-info.js';
 import type { PolicyRule } from '../authorizer.js';
 import { allows, covers } from './policy-rule.js';
 
-/** One thing that may be done. */
+/** A single verb on a single resource or non-resource URL. */
 interface Right {
   readonly verb: string;
   readonly group?: string;
@@ -14,21 +14,32 @@ interface Right {
   readonly path?: string;
 }
 
-/** So many are looked at one by one before it is said that they are too many, and the rules are asked so often. */
+/**
+ * Limits on the number of expanded permissions and rule comparisons. Beyond them, the check gives
+ * up and the request is rejected.
+ */
 const rightsMax = 100_000;
 const questionsMax = 20_000_000;
 const questionsPerStep = 5_000;
-/** Whether a rule is covered as a whole is a longer question: that for each of its words. */
+/**
+ * Testing whether one rule covers another costs one comparison per this many strings in the rule.
+ */
 const wordsPerQuestion = 4;
-/** More lines, or more text, than that help nobody. */
+/** Limits on the size of the error message. */
 const linesMax = 1_000;
 const textLengthMax = 128 * 1024;
-/** Nothing that can be asked for has longer names. To compare and to tell longer ones takes time for each right. */
+/**
+ * No request has longer names, and comparing and formatting them would cost time for every
+ * permission.
+ */
 const nameLengthMax = 4_096;
 
 const tooMany: readonly string[] = ['more than can be checked one by one'];
 
-/** Lines such as `{APIGroups:[""], Resources:["pods"], Verbs:["get"]}`; none: all is held. */
+/**
+ * Returns lines such as `{APIGroups:[""], Resources:["pods"], Verbs:["get"]}`. The result is empty
+ * if the user holds all requested permissions.
+ */
 export function* missingRules(
   user: UserInfo,
   held: readonly PolicyRule[],
@@ -58,7 +69,7 @@ export function* missingRules(
   return linesOf(missing);
 }
 
-/** Asks rules one after the other, in steps, and counts. */
+/** Tests rules one at a time, counts the comparisons and yields periodically. */
 class Questions {
   #asked = 0;
   #inStep = 0;
@@ -67,7 +78,10 @@ class Questions {
     return this.#asked > questionsMax;
   }
 
-  /** Whether one says yes. Each question counts as `effort`, and what they are about as one more. */
+  /**
+   * Returns true if any rule satisfies the predicate. Each test is charged `cost`, and so is the
+   * call itself.
+   */
   *ask(
     rules: readonly PolicyRule[],
     effort: number,
@@ -105,7 +119,10 @@ const sizeOf = (rule: PolicyRule): number =>
 const hasLongName = (rule: PolicyRule): boolean =>
   wordsOf(rule).some((words) => words.some((word) => word.length > nameLengthMax));
 
-/** Verbs of a resource stand together, those of a path each in a line of its own. */
+/**
+ * Formats the missing permissions. The verbs of a resource share a line, while each verb of a
+ * non-resource URL has its own.
+ */
 const linesOf = (missing: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] =>
   [...missing]
     .flatMap(([line, verbs]) =>
@@ -115,7 +132,7 @@ const linesOf = (missing: ReadonlyMap<string, ReadonlySet<string>>): readonly st
     )
     .sort();
 
-/** Go's %q of a slice. */
+/** Formats strings like Go's %q formats a slice. */
 export const goList = (values: readonly string[]): string =>
   `[${values.map((value) => JSON.stringify(value)).join(' ')}]`;
 
@@ -136,14 +153,17 @@ function* rightsOf(rule: PolicyRule): Generator<Right> {
   for (const path of nonResourceURLs) for (const verb of verbs) yield { verb, path };
 }
 
-/** A star that is given is a name like any other: only a star covers it. */
+/**
+ * Returns a predicate that tests whether a rule grants the permission. A requested `*` is matched
+ * literally, so only `*` covers it.
+ */
 function holds(user: UserInfo, right: Right): (own: PolicyRule) => boolean {
   const { verb, group = '', resource = '', name = '', path } = right;
-  // `pods/` is not `pods`, nor `pods/log/x` `pods/log`.
+  // `pods/` must not match `pods`, and `pods/log/x` must not match `pods/log`.
   const [, plural = resource, subresource = ''] = /^([^/]*)\/(.+)$/s.exec(resource) ?? [];
   const about = { group, version: '', plural, subresource, namespace: '', name };
   const asked = { user, verb, resource: path === undefined ? about : undefined, path: path ?? '' };
-  // A rule for the name '' is none for all names.
+  // A rule for the resource name '' does not cover all names.
   const isForAll = ({ resourceNames }: PolicyRule): boolean =>
     right.name !== undefined || resourceNames.length === 0;
   return (own) => allows(own, asked) && isForAll(own);

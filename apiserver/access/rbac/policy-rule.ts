@@ -1,14 +1,17 @@
-// A rule of a Role or ClusterRole: which verbs it allows on which resources, or on which paths outside the API.
+// Parses the rules of a Role or ClusterRole and matches them against requests.
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import type { Attributes, PolicyRule } from '../authorizer.js';
 
 interface Joined {
   readonly rule: PolicyRule;
-  /** Of several rules, as soon as there is a second. None: they are for all. */
+  /** The merged resourceNames, set once a second rule is merged. An empty set means all names. */
   names?: Set<string>;
 }
 
-/** Those that are alike in all but the names are one: a role may have a rule for each of ten thousand objects. */
+/**
+ * Parses a role's rules and merges those that differ only in resourceNames, because a role may have
+ * a separate rule for each of ten thousand objects.
+ */
 export function readRules(role: JsonObject): readonly PolicyRule[] {
   const rules = role['rules'];
   const read: Joined[] = [];
@@ -17,12 +20,12 @@ export function readRules(role: JsonObject): readonly PolicyRule[] {
   for (const json of Array.isArray(rules) ? rules : []) {
     if (!isJsonObject(json)) continue;
     const rule = readRule(json);
-    // Mostly they stand together, and a key takes longer to make than a rule to read.
+    // Mergeable rules are usually adjacent, and building a key costs more than parsing a rule.
     let found = last !== undefined && isAlike(last.rule, rule) ? last : undefined;
     if (found === undefined) {
       const key = keyOf(rule);
       found = known.get(key);
-      // What reads the same may still be other words.
+      // Different rules can have the same key, because their strings may contain the separators.
       if (found === undefined || !isAlike(found.rule, rule)) {
         last = { rule };
         read.push(last);
@@ -69,7 +72,7 @@ function texts(value: Json | undefined): readonly string[] {
   return value.every(isText) ? value : value.filter(isText);
 }
 
-/** Whether the rule allows what is asked, many thousand times a second. */
+/** Returns true if the rule allows the request. This is on the hot path of every request. */
 export function allows(rule: PolicyRule, { verb, resource, path }: Attributes): boolean {
   if (!hasOrAll(rule.verbs, verb)) return false;
   if (resource === undefined)
@@ -82,7 +85,10 @@ export function allows(rule: PolicyRule, { verb, resource, path }: Attributes): 
   );
 }
 
-/** Whether all that the other rule allows is in this one; of those for paths it is not known. */
+/**
+ * Returns true if `rule` allows everything that `other` does. Always returns false if either has
+ * non-resource URLs.
+ */
 export const covers = (rule: PolicyRule, other: PolicyRule): boolean =>
   rule.nonResourceURLs.length === 0 &&
   other.nonResourceURLs.length === 0 &&
@@ -93,9 +99,15 @@ export const covers = (rule: PolicyRule, other: PolicyRule): boolean =>
     (other.resourceNames.length > 0 &&
       other.resourceNames.every((name) => has(rule.resourceNames, name))));
 
-/** Nearly all lists are shorter, and a set for each of the three of a rule would take more memory than the rule. */
+/**
+ * Lists up to this length are scanned. Nearly all are that short, and a Set for each would use more
+ * memory than the rule itself.
+ */
 const shortMax = 16;
-/** To compare a long word with many that begin alike takes longer than to look it up. */
+/**
+ * Longer strings are looked up in a Set, which is faster than comparing them with many strings that
+ * share a prefix.
+ */
 const shortWordMax = 256;
 const sets = new WeakMap<readonly string[], ReadonlySet<string>>();
 
@@ -109,7 +121,10 @@ function has(list: readonly string[], value: string): boolean {
 const hasOrAll = (list: readonly string[], value: string): boolean =>
   has(list, value) || has(list, '*');
 
-/** `pods/log` and `*` + `/log` are rules of their own: whoever may read pods may not yet read what they print. */
+/**
+ * A subresource needs its own entry, such as `pods/log` or `*` + `/log`. Access to `pods` does not
+ * include it.
+ */
 const coversResource = (
   resources: readonly string[],
   plural: string,
@@ -119,7 +134,7 @@ const coversResource = (
     ? hasOrAll(resources, plural)
     : hasOrAll(resources, `${plural}/${subresource}`) || has(resources, `*/${subresource}`);
 
-/** `/healthz/*` covers all below it, `*` everything. */
+/** Matches a non-resource URL. A trailing `*` matches any suffix, as in `/healthz/*`. */
 export function coversPath(pattern: string, path: string): boolean {
   let end = pattern.length;
   while (pattern[end - 1] === '*') end--;

@@ -1,5 +1,5 @@
-// RBAC: what the roles allow that were given to a user or to one of his groups. It follows roles and bindings as everybody
-// does, so that a decision waits for nothing. Read next: role-book.ts.
+// The RBAC authorizer. It keeps an index of roles and bindings up to date with informers, so that a
+// decision does not read the store.
 import type { Clock } from '../../../store/index.js';
 import type { Catalog } from '../../kinds/catalog.js';
 import type { KubeObject } from '../../object/kube-object.js';
@@ -23,18 +23,24 @@ import { holderText, RoleBook, type Held as HeldGrant } from './role-book.js';
 
 export const rbacGroup = 'rbac.authorization.k8s.io';
 
-/** In a turn of the event loop so many rules are asked, whoever wants to know; of fewer than some hundred nobody keeps count. */
+/**
+ * The number of rule tests per event-loop iteration, shared by all requests. Batches of up to
+ * `minChargedTests` are not charged.
+ */
 const testsPerTurn = 5_000;
 const fewTests = 500;
-/** Nobody has so many; whoever may write roles can make millions, and each who asks for them would have a list of them. */
+/**
+ * Limits the size of a user's resolved rules. No real user comes near it, but a user who can write
+ * roles could create millions of rules, and every request for them would build its own list.
+ */
 const heldWordsMax = 500_000;
-/** Whoever has bindings to more roles that are not there is told of so many. */
+/** The maximum number of missing roles that an error message lists. */
 const missingShownMax = 100;
 
 export interface Held {
   readonly rules: readonly PolicyRule[];
   readonly missing: readonly RoleRef[];
-  /** There are more than anybody can be told of. */
+  /** True if the list was truncated at the size limit. */
   readonly hasMore: boolean;
 }
 
@@ -46,14 +52,14 @@ export interface Followed {
 
 export class Rbac implements Authorizer, RuleResolver {
   readonly #book: RoleBook;
-  /** Until all roles and bindings are known; then undefined. */
+  /** Pending until all roles and bindings have synced, and undefined afterwards. */
   #starting: Promise<void> | undefined;
 
   constructor(clock: Clock) {
     this.#book = new RoleBook(clock);
   }
 
-  /** Begins to follow; decisions wait until all is known that there is now. */
+  /** Starts the informers. Decisions wait until they have synced. */
   follow(followed: Followed): void {
     const role = ({ path, after }: Told): void => {
       this.#book.setRole(path, after);
@@ -89,7 +95,10 @@ export class Rbac implements Authorizer, RuleResolver {
     return { rules, missing: notFound(missing, kindOf), hasMore };
   }
 
-  /** What a user may do in a namespace ('': everywhere), and which of his roles are not there. */
+  /**
+   * Returns the user's rules in a namespace ('' for cluster scope), and the bound roles that do not
+   * exist.
+   */
   async held(user: UserInfo, namespace: string): Promise<Held> {
     await this.#starting;
     const rules: PolicyRule[] = [];
@@ -109,13 +118,13 @@ export class Rbac implements Authorizer, RuleResolver {
     return { rules, missing, hasMore: false };
   }
 
-  /** Those who may do no more than anybody who is authenticated. */
+  /** Returns the users who have no permissions beyond those of system:authenticated. */
   async powerless(users: readonly UserInfo[]): Promise<readonly UserInfo[]> {
     await this.#starting;
     return users.filter((user) => !user.groups.includes(mastersGroup) && !this.#book.names(user));
   }
 
-  /** Undefined: there is no such role. */
+  /** Returns undefined if the role does not exist. */
   async rulesOfRole(role: RoleRef): Promise<readonly PolicyRule[] | undefined> {
     await this.#starting;
     await this.#book.turnFor(role);
@@ -126,7 +135,8 @@ export class Rbac implements Authorizer, RuleResolver {
     const { changes } = this.#book;
     const decision = this.#lookOnce(attributes);
     if (!(decision instanceof Promise)) return decision;
-    // What he has was given to him another way while he waited, and may have come behind where was looked already.
+    // Roles or bindings changed while the evaluation was paused. The permission may have moved to a
+    // binding that was already visited, so evaluate once more.
     return decision.then((found) =>
       found.allowed || this.#book.changes === changes ? found : this.#lookOnce(attributes),
     );
@@ -136,7 +146,10 @@ export class Rbac implements Authorizer, RuleResolver {
     return nowOrInLaterTurns(this.#look(attributes), attributes.waiter);
   }
 
-  /** Nearly always one step. Whoever may write roles can make thousands of rules, and give them to everybody. */
+  /**
+   * Evaluates the user's roles, nearly always in one step. It can yield, because a user who can
+   * write roles could bind thousands of rules to all users.
+   */
   *#look(attributes: Attributes): WaitingSteps<Decision> {
     const missing: RoleRef[] = [];
     const { user, resource } = attributes;
@@ -156,7 +169,7 @@ export class Rbac implements Authorizer, RuleResolver {
       const isAllowed = (rule: PolicyRule): boolean => allows(rule, attributes);
       if (rules === undefined) missing.push(role);
       else if (rules.some(isAllowed)) {
-        // It may have been taken back while its turn was waited for, or be another role now.
+        // The binding may have been removed, or the role changed, while the evaluation was paused.
         const isStillSo = (): boolean =>
           this.#book.gives(user, namespace, role) &&
           this.#book.rulesOf(role)?.some(isAllowed) === true;
@@ -186,7 +199,10 @@ function allowedBy(held: HeldGrant): Decision {
   };
 }
 
-/** As Go joins errors: one as it is, several in brackets, each once. */
+/**
+ * Formats not-found errors like a Go aggregate error: without duplicates, and in brackets if there
+ * are several.
+ */
 export function notFound(roles: readonly RoleRef[], what: (role: RoleRef) => string): string {
   const texts = [
     ...new Set(

@@ -1,5 +1,6 @@
-// ReadRoles: the rules of many roles, each read when somebody first asks for it. Rules take ten times the memory of their text, and whoever
-// may write roles can make thousands of megabytes of them: only so many are kept, the others are read again.
+// A size-limited cache of parsed role rules, filled on first use. Parsed rules take ten times the
+// memory of their JSON, and a user who can write roles could create gigabytes of them. Evicted
+// roles are parsed again when needed.
 import type { Clock } from '../../../store/index.js';
 import type { KubeObject } from '../../object/kube-object.js';
 import { namespaceOf } from '../../storage/cache/entry.js';
@@ -8,14 +9,17 @@ import { RestingLine } from '../../storage/resting-line.js';
 import type { PolicyRule } from '../authorizer.js';
 import { readRules } from './policy-rule.js';
 
-/** A single role has up to 400,000. */
+/** The cache capacity, counted in strings. A single role can have up to 400,000. */
 const wordsMax = 2_000_000;
-/** Of a short word. Long ones count by what was written. */
+/** The assumed size of a short string. Roles with long strings are charged by their stored size. */
 const wordBytes = 40;
-/** What a rule takes besides its words, in words. */
+/** The fixed overhead of a rule, counted in strings. */
 const ruleWords = 6;
 
-/** A stored object. Throws when it is none: somebody wrote it past the API. */
+/**
+ * A stored role. `read` throws if the value is not an object, which can happen after a direct write
+ * to the store.
+ */
 export interface Readable {
   readonly sizeBytes: number;
   read(): KubeObject;
@@ -28,11 +32,11 @@ interface Kept {
 
 export class ReadRoles {
   readonly #written = new Map<string, Readable>();
-  /** The one that was read first comes first. */
+  /** In insertion order, so the oldest entry is evicted first. */
   readonly #kept = new Map<string, Kept>();
   readonly #wordsMax: number;
   #words = 0;
-  /** Large ones take a tenth of a second each. */
+  /** Throttles the parsing of large roles, which takes about 100 ms each. */
   readonly #line: RestingLine;
   readonly #inLine = new Map<string, Promise<void>>();
 
@@ -41,7 +45,10 @@ export class ReadRoles {
     this.#wordsMax = max;
   }
 
-  /** `path`: `name`, or `namespace/name`. Undefined: it is gone. */
+  /**
+   * Updates the role at `path`, which is `name` or `namespace/name`. `role` is undefined if it was
+   * deleted.
+   */
   set(path: string, role: Readable | undefined): void {
     this.#forget(path);
     if (role === undefined) this.#written.delete(path);
@@ -49,8 +56,9 @@ export class ReadRoles {
   }
 
   /**
-   * Before get(). Undefined: now. Else the role has to be read, for which this turn has no room; a large one is read once for all who
-   * wait for it.
+   * Must be called before `get`. Returns undefined if `get` can run now, and otherwise a promise to
+   * await first, because parsing would exceed this event-loop iteration's budget. A large role is
+   * parsed once for all waiting callers.
    */
   turnFor(path: string): Promise<void> | undefined {
     if (this.#kept.has(path)) return undefined;
@@ -67,7 +75,7 @@ export class ReadRoles {
     return reading;
   }
 
-  /** Undefined: nobody has made it, or it is gone. */
+  /** Returns undefined if the role does not exist. */
   get(path: string): readonly PolicyRule[] | undefined {
     const kept = this.#kept.get(path);
     if (kept !== undefined) return kept.rules;

@@ -1,5 +1,5 @@
-// RoleBook: who was given which role, by the names of those who ask. It is told of every role and binding, so that a
-// decision reads maps: it costs the same with ten bindings and with ten thousand.
+// Indexes roles and bindings by subject, so that an RBAC decision costs the same with ten bindings
+// as with ten thousand.
 import type { Clock } from '../../../store/index.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../object/kube-object.js';
 import { authenticatedGroup, type UserInfo } from '../../object/user-info.js';
@@ -8,7 +8,7 @@ import type { PolicyRule } from '../authorizer.js';
 import { Grants, roleKey, type Grant, type RoleRef } from './grants.js';
 import { ReadRoles, type Readable } from './read-roles.js';
 
-/** A grant, and whom of those that a user is it was given to. */
+/** A grant, with the user or group name that it matched. */
 export interface Held {
   readonly grant: Grant;
   readonly holder: string;
@@ -16,7 +16,7 @@ export interface Held {
 
 interface Binding {
   readonly role: RoleRef;
-  /** Their keys in Grants. */
+  /** The subjects' keys in the BindingIndex. */
   readonly subjects: readonly string[];
 }
 
@@ -31,13 +31,19 @@ const groupKey = (name: string): string => `Group ${name}`;
 
 export class RoleBook {
   readonly #clusterRoles: ReadRoles;
-  /** Apart: whoever may write them in one namespace fills their room and their line, and nobody waits there for a ClusterRole. */
+  /**
+   * Roles have their own cache and parse queue, so that a user who can write Roles in one namespace
+   * cannot evict or delay ClusterRoles.
+   */
   readonly #roles: ReadRoles;
-  /** By namespace; '' for what counts everywhere. */
+  /** Bindings by namespace, with ClusterRoleBindings under ''. */
   readonly #scopes = new Map<string, Grants>();
-  /** By path, as it was learned: to read 20,000 subjects once more when it goes would hold others up once more. */
+  /**
+   * Parsed bindings by path. They are retained so that removing a binding with 20,000 subjects does
+   * not block the event loop to parse it again.
+   */
   readonly #bindings = new Map<string, Binding>();
-  /** How often somebody may have got or lost something. */
+  /** Incremented on every change to a role or binding. */
   changes = 0;
 
   constructor(clock: Clock) {
@@ -45,13 +51,16 @@ export class RoleBook {
     this.#roles = new ReadRoles(clock);
   }
 
-  /** `path`: `name`, or `namespace/name`. Undefined: it is gone. */
+  /**
+   * Updates the role at `path`, which is `name` or `namespace/name`. `role` is undefined if it was
+   * deleted.
+   */
   setRole(path: string, role: Readable | undefined): void {
     this.changes++;
     (path.includes('/') ? this.#roles : this.#clusterRoles).set(path, role);
   }
 
-  /** Undefined: it is gone. */
+  /** Updates a binding. `binding` is undefined if it was deleted. */
   setBinding(path: string, binding: KubeObject | undefined): void {
     this.changes++;
     const namespace = namespaceOf(path);
@@ -83,20 +92,25 @@ export class RoleBook {
     if (scope.isEmpty) this.#scopes.delete(namespace);
   }
 
-  /** Of all that was given to the user, each role once: what counts everywhere first. */
+  /**
+   * Yields the grants of the user and its groups, cluster-wide ones first. Each role appears once
+   * per subject and scope.
+   */
   *grantsOf(user: UserInfo, namespace: string): Generator<Held> {
     for (const { scope, key, holder } of this.#placesOf(user, namespace))
       for (const grant of scope.of(key)) yield { grant, holder };
   }
 
-  /** Whether somebody still gives him the role: to look at all of his may take long. */
+  /**
+   * Returns true if the role is bound to the user, without iterating over all of the user's grants.
+   */
   gives(user: UserInfo, namespace: string, role: RoleRef): boolean {
     for (const { scope, key } of this.#placesOf(user, namespace))
       if (scope.gives(key, role)) return true;
     return false;
   }
 
-  /** Where something may have been given to him, or to a group of his. */
+  /** Yields the index keys to look up for the user and its groups. */
   *#placesOf({ name, groups }: UserInfo, namespace: string): Generator<Place> {
     for (const place of namespace === '' ? [''] : ['', namespace]) {
       const scope = this.#scopes.get(place);
@@ -106,19 +120,22 @@ export class RoleBook {
     }
   }
 
-  /** Whether a binding of any namespace names the user, or a group of his that not everybody has. */
+  /**
+   * Returns true if a binding in any namespace names the user, or one of its groups other than
+   * system:authenticated.
+   */
   names({ name, groups }: UserInfo): boolean {
     const own = groups.filter((group) => group !== authenticatedGroup).map(groupKey);
     const keys = [userKey(name), ...own];
     return [...this.#scopes.values()].some((scope) => keys.some((key) => scope.has(key)));
   }
 
-  /** Before rulesOf(). Undefined: now. See ReadRoles. */
+  /** Must be called before `rulesOf`. See `RoleRuleCache.prepare`. */
   turnFor(ref: RoleRef): Promise<void> | undefined {
     return this.#like(ref).turnFor(roleKey(ref));
   }
 
-  /** Undefined: nobody has made it, or it is gone. */
+  /** Returns undefined if the role does not exist. */
   rulesOf(ref: RoleRef): readonly PolicyRule[] | undefined {
     return this.#like(ref).get(roleKey(ref));
   }
@@ -133,12 +150,12 @@ export function roleOf(binding: KubeObject, namespace: string): RoleRef | undefi
   if (!isJsonObject(ref)) return undefined;
   const { kind, name } = ref;
   if (typeof name !== 'string' || (kind !== 'Role' && kind !== 'ClusterRole')) return undefined;
-  // What is no name would lead to a Role of any namespace.
+  // A name with a slash would resolve to a Role in an arbitrary namespace.
   if (name.includes('/')) return undefined;
   return { kind, name, namespace: kind === 'Role' ? namespace : undefined };
 }
 
-/** Its key -> what the binding calls it. A service account is known by the name of its user. */
+/** Maps each subject's index key to its kind. A ServiceAccount is keyed by its user name. */
 function subjectsOf(binding: KubeObject, namespace: string): ReadonlyMap<string, string> {
   const subjects = binding['subjects'];
   const kinds = new Map<string, string>();
@@ -161,7 +178,7 @@ function keyOf({ kind, name, namespace }: JsonObject, own: string): string | und
 
 const accountPrefix = 'system:serviceaccount:';
 
-/** As a reason names it: `User "bob"`, `ServiceAccount "default/web"`. */
+/** Formats a subject for a decision's reason: `User "bob"` or `ServiceAccount "default/web"`. */
 export function holderText({ grant: { subjectKind }, holder }: Held): string {
   if (subjectKind !== 'ServiceAccount') return `${subjectKind} ${JSON.stringify(holder)}`;
   const [place = '', ...name] = holder.slice(accountPrefix.length).split(':');

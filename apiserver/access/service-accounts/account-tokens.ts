@@ -1,5 +1,5 @@
-// AccountTokens: makes the tokens of service accounts and says whose they are. A token is good as long as its account, and the
-// object it is bound to, are the ones it was made for. Read next: claims.ts (what is in it), jwt.ts (the signature).
+// Issues and authenticates ServiceAccount tokens. A token is valid only while its ServiceAccount
+// and its bound object exist with the same UIDs.
 import { isJsonObject } from '../../object/kube-object.js';
 import { parseOwnJson } from '../../object/json.js';
 import { authenticatedGroup, type UserInfo } from '../../object/user-info.js';
@@ -21,17 +21,17 @@ import { legacyClaimsJson, legacyIssuer, readLegacyClaims } from './legacy-claim
 import { SecretTokens, type LabelSecret } from './secret-tokens.js';
 
 export interface TokenRules {
-  /** The first one signs; tokens of all are taken. */
+  /** New tokens use the first issuer, and all issuers are accepted. */
   readonly issuers: readonly string[];
-  /** What this API is called in tokens. */
+  /** The API server's audiences. */
   readonly audiences: readonly string[];
-  /** Tokens of Pods hold for a year, since old programs read theirs once. */
+  /** Extends Pod tokens to one year, because older clients read their token only once. */
   readonly extendsExpiration: boolean;
-  /** 0: any time. */
+  /** The maximum token lifetime, or 0 for no limit. */
   readonly secondsMax: number;
 }
 
-/** Clocks of two servers may differ so much. */
+/** The clock skew allowed between servers. */
 const leewaySeconds = 60;
 const tokenLengthMax = 64 * 1024;
 const rememberedMs = 10_000;
@@ -39,7 +39,10 @@ const rememberedMs = 10_000;
 export class AccountTokens implements TokenJudge {
   readonly rules: TokenRules;
   readonly #clock: Clock;
-  /** The signature is remembered; what a token is good for is looked at every time. */
+  /**
+   * Caches signature verification only. Audiences, times and bound objects are checked on every
+   * request.
+   */
   readonly #known: Remembered<AccountClaims>;
   #keys: (() => AccountKeys) | undefined;
   #find: FindObject = () => undefined;
@@ -51,7 +54,7 @@ export class AccountTokens implements TokenJudge {
     this.#known = new Remembered(clock);
   }
 
-  /** From now on there are tokens. */
+  /** Supplies the keys and the object lookup. No token is accepted before this call. */
   open(keys: () => AccountKeys, find: FindObject, label: LabelSecret): void {
     this.#keys = keys;
     this.#find = find;
@@ -59,7 +62,7 @@ export class AccountTokens implements TokenJudge {
   }
 
   get keys(): AccountKeys {
-    if (this.#keys === undefined) throw new Error('there are no keys yet');
+    if (this.#keys === undefined) throw new Error('ServiceAccount keys are not loaded yet');
     return this.#keys();
   }
 
@@ -68,20 +71,20 @@ export class AccountTokens implements TokenJudge {
     return sign(claimsJson({ ...claims, issuer: this.rules.issuers[0] ?? '' }), this.keys.signing);
   }
 
-  /** Without an end, for a Secret that holds it. */
+  /** Issues a legacy token, which does not expire, to be stored in a Secret. */
   async issueForSecret(namespace: string, account: ClaimedObject, secret: string): Promise<string> {
     const { sign } = await import('./jwt.js');
     return sign(legacyClaimsJson(namespace, account, secret), this.keys.signing);
   }
 
-  /** Undefined: it is not the token of a service account. */
+  /** Returns undefined if the token is not a ServiceAccount token. */
   async authenticate(
     token: string,
     audiences: readonly string[] = this.rules.audiences,
   ): Promise<TokenVerdict | undefined> {
     let claims = this.#known.get(token);
     if (claims === undefined) {
-      // Anybody can send long ones, many at a time.
+      // Unauthenticated clients can send many long tokens at once.
       await shareTurn(token.length);
       if (this.#keys === undefined || !this.#isOurs(token)) return undefined;
       const { verify } = await import('./jwt.js');
@@ -105,7 +108,9 @@ export class AccountTokens implements TokenJudge {
     return { type: 'user', user: userOf(claims), audiences: meant, notes };
   }
 
-  /** What an unchecked token says of its issuer: others may look at the rest. */
+  /**
+   * Checks the unverified `iss` claim. Tokens of other issuers are left to other authenticators.
+   */
   #isOurs(token: string): boolean {
     const [, payload, signature, ...more] = token.split('.', 4);
     if (payload === undefined || signature === undefined || more.length > 0) return false;
@@ -137,7 +142,7 @@ export class AccountTokens implements TokenJudge {
         ? undefined
         : await this.#boundError('secret', `${namespace}/`, secret)) ??
       (await this.#boundError('pod', `${namespace}/`, pod)) ??
-      // A Pod's token names its node, and lives with the Pod.
+      // A Pod-bound token also names the node, but only the Pod determines its validity.
       (pod === undefined ? this.#boundError('node', '', node) : undefined)
     );
   }
@@ -157,7 +162,10 @@ export class AccountTokens implements TokenJudge {
     return `${kind} UID (${uid}) does not match service account ${kind} ref claim (${bound.uid})`;
   }
 
-  /** What is being deleted may still have something to tell. */
+  /**
+   * Returns true if the deletionTimestamp is older than the leeway. Until then, a terminating
+   * workload can still use its token.
+   */
   #isLongGone(deletedAt: string | undefined): boolean {
     const gone = deletedAt === undefined ? NaN : Date.parse(deletedAt);
     return gone < this.#clock.now() - leewaySeconds * 1000;
@@ -177,7 +185,10 @@ function timeError(claims: AccountClaims, nowMs: number): string | undefined {
   return undefined;
 }
 
-/** A program that read its token once goes on with it: somebody should know before that ends. */
+/**
+ * Adds an audit annotation if an extended token is used after its nominal expiration, so that
+ * operators can find clients that do not reload their token.
+ */
 function notesOn(claims: AccountClaims, nowMs: number): TokenNotes | undefined {
   const overSeconds = Math.floor(nowMs / 1000) - (claims.warnAfter ?? Infinity);
   if (overSeconds <= 0) return undefined;

@@ -1,8 +1,8 @@
-// What a service account token says, as kube-apiserver writes it: who the account is, which object the token lives and dies with,
-// for whom it is meant and how long it holds. Times are in seconds since 1970.
+// The claims of a ServiceAccount token, in kube-apiserver's format: the ServiceAccount, the bound
+// object, the audiences and the validity period. Times are in Unix seconds.
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 
-/** An object by its name, and not another one that has the name later. */
+/** An object reference. The UID distinguishes the object from a later one with the same name. */
 export interface ClaimedObject {
   readonly name: string;
   readonly uid: string;
@@ -10,7 +10,7 @@ export interface ClaimedObject {
 
 export interface AccountClaims {
   readonly issuer: string;
-  /** `jti` */
+  /** The `jti` claim. */
   readonly id: string;
   readonly audiences: readonly string[];
   readonly issuedAt: number;
@@ -21,7 +21,10 @@ export interface AccountClaims {
   readonly secret?: ClaimedObject | undefined;
   readonly pod?: ClaimedObject | undefined;
   readonly node?: ClaimedObject | undefined;
-  /** The token was to end then, and holds on for programs that read it once. */
+  /**
+   * The nominal expiration of a token whose lifetime was extended for clients that do not reload
+   * it.
+   */
   readonly warnAfter?: number | undefined;
 }
 
@@ -53,7 +56,7 @@ export function claimsJson(claims: AccountClaims): JsonObject {
   };
 }
 
-/** Undefined: a signed text of another form. */
+/** Returns undefined if the payload does not have the claims of a ServiceAccount token. */
 export function readClaims(payload: Json): AccountClaims | undefined {
   if (!isJsonObject(payload)) return undefined;
   const about = payload['kubernetes.io'];
@@ -67,7 +70,7 @@ export function readClaims(payload: Json): AccountClaims | undefined {
     audiences: (Array.isArray(aud) ? aud : [aud ?? '']).map(text).filter((one) => one !== ''),
     issuedAt: seconds(payload['iat']) ?? 0,
     notBefore: seconds(payload['nbf']) ?? 0,
-    // Without an end it has ended: only tokens of Secrets live for ever.
+    // A token without `exp` counts as expired. Only legacy Secret-based tokens never expire.
     expiresAt: seconds(payload['exp']) ?? 0,
     namespace: text(about['namespace']),
     account,

@@ -1,4 +1,5 @@
-// Signatures of service account tokens (RFC 7515), by jose. Loaded with the first token.
+// Signs and verifies ServiceAccount tokens (RFC 7515) with jose. This module is loaded on first
+// use.
 import { compactVerify, decodeProtectedHeader, SignJWT } from 'jose';
 import { parseJson } from '../../object/json.js';
 import type { Json, JsonObject } from '../../object/kube-object.js';
@@ -11,7 +12,10 @@ export type Verified =
   | { readonly type: 'signed'; readonly payload: Json }
   | { readonly type: 'refused'; readonly why: string };
 
-/** Each key takes its own algorithm only: neither `none` nor a public key as a shared secret. */
+/**
+ * Verifies the signature. Each key is used only with its own algorithm, which rules out `none` and
+ * the use of a public key as an HMAC secret.
+ */
 export async function verify(token: string, keys: readonly AccountKey[]): Promise<Verified> {
   const kid = keyIdOf(token);
   const candidates = kid === undefined ? keys : keys.filter(({ id }) => id === kid);
@@ -21,7 +25,7 @@ export async function verify(token: string, keys: readonly AccountKey[]): Promis
       const { payload } = await compactVerify(token, publicKey, { algorithms: [algorithm] });
       return { type: 'signed', payload: parseJson(new TextDecoder().decode(payload)) };
     } catch {
-      // Another key may have signed it.
+      // Try the next key.
     }
   }
   return { type: 'refused', why: 'go-jose/go-jose: error in cryptographic primitive' };

@@ -1,9 +1,9 @@
-// Keys of service account tokens. A key is known by the digest of its public half, and stands for one algorithm: what a token
-// says of its own never counts.
+// Keys for ServiceAccount tokens. A key's ID is the digest of its public key. The key determines
+// the algorithm; a token's `alg` header is never trusted.
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 
 export interface AccountKey {
-  /** `kid`: the digest of the SubjectPublicKeyInfo, as kube-apiserver makes it. */
+  /** The `kid`: the SHA-256 digest of the SubjectPublicKeyInfo, as in kube-apiserver. */
   readonly id: string;
   readonly algorithm: string;
   readonly publicKey: KeyObject;
@@ -13,7 +13,7 @@ export interface SigningKey extends AccountKey {
   readonly privateKey: KeyObject;
 }
 
-/** What a server signs with, and whose signatures it takes: its own first. */
+/** The signing key, and all verification keys with the signing key first. */
 export interface AccountKeys {
   readonly signing: SigningKey;
   readonly all: readonly AccountKey[];
@@ -25,16 +25,17 @@ const algorithmOfCurve: Readonly<Record<string, string>> = {
   secp521r1: 'ES512',
 };
 
-/** Throws Error for a key of another kind. */
+/** @throws Error if the key is not an RSA key or an ECDSA key on a supported curve. */
 export function accountKey(publicKey: KeyObject): AccountKey {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = publicKey;
   const algorithm = type === 'rsa' ? 'RS256' : algorithmOfCurve[details?.namedCurve ?? ''];
-  if (algorithm === undefined) throw new Error('expected an RSA key, or one of P-256, 384 or 521');
+  if (algorithm === undefined)
+    throw new Error('expected an RSA key or an ECDSA key on P-256, P-384 or P-521');
   const der = publicKey.export({ type: 'spki', format: 'der' });
   return { id: createHash('sha256').update(der).digest('base64url'), algorithm, publicKey };
 }
 
-/** Throws Error for what is no private key. */
+/** @throws Error if the PEM data is not a supported private key. */
 export function signingKey(pem: string): SigningKey {
   const privateKey = createPrivateKey(pem);
   return { ...accountKey(createPublicKey(privateKey)), privateKey };
@@ -42,11 +43,14 @@ export function signingKey(pem: string): SigningKey {
 
 const blocks = /-----BEGIN ([A-Z0-9 ]+)-----[^-]+-----END \1-----/g;
 
-/** Of public keys, private keys and certificates, any number of them. Throws Error if there is none. */
+/**
+ * Reads the public keys from any number of PEM public keys, private keys and certificates.
+ * @throws Error if there are none.
+ */
 export function readAccountKeys(pem: string): readonly AccountKey[] {
   const found = [...pem.matchAll(blocks)]
     .filter(([, label]) => label !== 'EC PARAMETERS')
     .map(([block]) => accountKey(createPublicKey(block)));
-  if (found.length === 0) throw new Error('no PEM key in it');
+  if (found.length === 0) throw new Error('no PEM key found');
   return found;
 }

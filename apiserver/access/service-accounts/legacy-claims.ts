@@ -1,5 +1,6 @@
-// Tokens that lie in Secrets of type kubernetes.io/service-account-token: they name no audience and have no end, and hold as long
-// as the Secret holds them.
+// The claims of legacy tokens, which are stored in Secrets of type
+// kubernetes.io/service-account-token. They have no audience or expiration, and are valid while the
+// Secret contains them.
 import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
 import { accountUser, type AccountClaims, type ClaimedObject } from './claims.js';
 
@@ -20,7 +21,7 @@ export const legacyClaimsJson = (
   sub: accountUser({ namespace, account }),
 });
 
-/** Undefined: it does not say whose it is, or twice and differently. */
+/** Returns undefined if a claim is missing or `sub` contradicts the other claims. */
 export function readLegacyClaims(payload: Json): AccountClaims | undefined {
   if (!isJsonObject(payload) || payload['iss'] !== legacyIssuer) return undefined;
   const text = (name: string): string => {

@@ -1,5 +1,6 @@
-// Tokens that lie in Secrets, from before tokens ended by themselves: they are good as long as the Secret holds them, and it says on
-// which day one was last used. Whoever looks for those that can go finds them by that label, and may switch one off by another.
+// Validates legacy Secret-based ServiceAccount tokens and tracks their use. A label on the Secret
+// records the date of last use, so that unused tokens can be found. A second label invalidates the
+// token.
 import { isJsonObject, type KubeObject } from '../../object/kube-object.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import type { Clock } from '../../../store/index.js';
@@ -11,7 +12,7 @@ const lastUsed = 'kubernetes.io/legacy-token-last-used';
 const invalidSince = 'kubernetes.io/legacy-token-invalid-since';
 const dayMs = 24 * 3600 * 1000;
 
-/** Writes these labels to the Secret, if it is still this one. */
+/** Sets labels on the Secret, unless it has been replaced in the meantime. */
 export type LabelSecret = (
   secret: KubeObject,
   labels: Readonly<Record<string, string>>,
@@ -21,7 +22,10 @@ export class SecretTokens {
   readonly #find: FindObject;
   readonly #label: LabelSecret;
   readonly #clock: Pick<Clock, 'now'>;
-  /** Many requests come with a token before its label is seen. */
+  /**
+   * Secrets with a label update in flight. Many requests can use a token before the new label is
+   * observed.
+   */
   readonly #labelling = new Set<string>();
 
   constructor(find: FindObject, label: LabelSecret, clock: Pick<Clock, 'now'>) {
@@ -30,7 +34,7 @@ export class SecretTokens {
     this.#clock = clock;
   }
 
-  /** Why it is not the Secret's; undefined: it is. */
+  /** Returns an error message unless the Secret exists and contains this token. */
   async faultOf(token: string, claims: AccountClaims): Promise<string | undefined> {
     const found = await this.#secretOf(claims);
     if (found === undefined || lifeOf(found).deletionTimestamp !== undefined)
@@ -42,7 +46,10 @@ export class SecretTokens {
       : "Token does not match server's copy";
   }
 
-  /** Of one that is good otherwise. A text: it has been switched off. */
+  /**
+   * Records the use of an otherwise valid token. Returns an error message if the token has been
+   * invalidated.
+   */
   async use(claims: AccountClaims): Promise<TokenNotes | string> {
     const { namespace, account } = claims;
     const found = await this.#secretOf(claims);
@@ -72,11 +79,11 @@ export class SecretTokens {
   #noteUse(secret: StoredEntry): void {
     const now = this.#clock.now();
     const seen = secret.labels[lastUsed];
-    // Servers may disagree on when a day ends.
+    // Tomorrow's date is accepted too, because servers' clocks may differ around midnight.
     if (seen === dayOf(now) || seen === dayOf(now + dayMs) || this.#labelling.has(secret.path))
       return;
     this.#labelling.add(secret.path);
-    // A later request tries again.
+    // A failed update is retried by a later request.
     void this.#label(secret.read(), { [lastUsed]: dayOf(now) })
       .catch(() => undefined)
       .finally(() => this.#labelling.delete(secret.path));

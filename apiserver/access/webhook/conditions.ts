@@ -1,4 +1,5 @@
-// matchConditions of an authorizer: expressions over the question (`request`), so that a webhook is asked only what concerns it.
+// The matchConditions of an authorization webhook: CEL expressions over `request` that select which
+// requests are sent to it.
 import { compileAs } from '../../cel/admission-variables.js';
 import { types } from '../../cel/check/types.js';
 import { valueOf } from '../../cel/schema/json-value.js';
@@ -22,7 +23,7 @@ const selector: SchemaNode = {
 };
 const resourceFields = 'namespace verb group version resource subresource name';
 
-/** A SubjectAccessReview's spec. */
+/** The schema of a SubjectAccessReview spec. */
 const spec: SchemaNode = {
   type: 'object',
   properties: {
@@ -43,14 +44,17 @@ const spec: SchemaNode = {
 const requestType =
   schemaType(spec, false, 'kubernetes.SubjectAccessReviewSpec')?.type ?? types.dyn;
 
-/** Throws an Error that says what is wrong. */
+/** @throws Error if the expression does not compile. */
 export function compileCondition(expression: string): Expressed {
   const program = compileAs(expression, { variables: { request: requestType } }, types.bool);
   if (typeof program === 'string') throw new Error(program);
   return { expression, program };
 }
 
-/** A text: one could not be evaluated, and none was false. */
+/**
+ * Returns whether all conditions are true. Returns an error message if one failed to evaluate and
+ * none was false.
+ */
 export async function hold(
   conditions: readonly Expressed[],
   asked: JsonObject,
@@ -68,7 +72,10 @@ export async function hold(
   return problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`;
 }
 
-/** Expressions see every text, also an empty one: `request.resourceAttributes.namespace == ''`. */
+/**
+ * Fills in omitted fields, so that an expression such as `request.resourceAttributes.namespace ==
+ * ''` works.
+ */
 function withEmpty(asked: JsonObject): JsonObject {
   const empty = (names: string): JsonObject =>
     Object.fromEntries(names.split(' ').map((name) => [name, '']));

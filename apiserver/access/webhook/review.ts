@@ -1,10 +1,10 @@
-// A question about access as a webhook gets it: the spec of a SubjectAccessReview.
+// Builds the SubjectAccessReview spec that is sent to an authorization webhook.
 import type { JsonObject } from '../../object/kube-object.js';
 import type { FieldRequirement } from '../../object/field-selector.js';
 import type { LabelRequirement } from '../../object/selector-parser.js';
 import type { Attributes } from '../authorizer.js';
 
-/** Go leaves empty texts out. */
+/** Drops empty strings, like Go's `omitempty`. */
 const filled = (fields: Readonly<Record<string, string>>): JsonObject =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
 
@@ -44,7 +44,10 @@ const fieldRequirement = ({ path, operator, value }: FieldRequirement): JsonObje
   values: [value],
 });
 
-/** Of numbers there is none: without it the question is about more. */
+/**
+ * `>` and `<` have no equivalent. Dropping such a requirement is safe, because it only widens the
+ * request that is authorized.
+ */
 const operators: Readonly<Partial<Record<LabelRequirement['operator'], string>>> = {
   '=': 'In',
   in: 'In',

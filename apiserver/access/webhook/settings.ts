@@ -1,19 +1,19 @@
-// What is known of a webhook that is asked about access: from flags, or from an AuthorizationConfiguration.
+// The settings of an authorization webhook, from flags or an AuthorizationConfiguration.
 import type { WebhookPlace } from '../../webhooks/webhook-client.js';
 import type { Expressed } from '../expressed.js';
 
 export interface WebhookSettings {
-  /** In metrics. */
+  /** The name that labels the webhook's metrics. */
   readonly name: string;
   readonly place: WebhookPlace;
-  /** Of the SubjectAccessReview that it is sent. */
+  /** The SubjectAccessReview API version to send. */
   readonly version: 'v1' | 'v1beta1';
   readonly timeoutMs: number;
-  /** How long an answer counts; 0: once. */
+  /** Cache TTLs for authorized and unauthorized responses. Zero disables caching. */
   readonly allowedMs: number;
   readonly refusedMs: number;
-  /** When it does not answer nobody else is asked, and the answer is no. */
+  /** If true, a failed call denies the request, and the remaining authorizers are skipped. */
   readonly failsClosed: boolean;
-  /** It is asked when all of them hold. */
+  /** The webhook is called only if all conditions are true. */
   readonly conditions: readonly Expressed[];
 }

@@ -1,4 +1,5 @@
-// The authorizer Webhook: a program elsewhere is sent a SubjectAccessReview and says yes, no, or that others may decide.
+// The Webhook authorizer. It sends a SubjectAccessReview to a remote service, which allows the
+// request, denies it or has no opinion.
 import type { Clock } from '../../../store/index.js';
 import { flag, text } from '../../kinds/rules/fields.js';
 import { checkTypes, type Shape } from '../../object/config-file.js';
@@ -22,7 +23,7 @@ export interface WebhookGround {
   readonly client: WebhookClient;
   readonly clock: Clock;
   readonly metrics: WebhookMetrics;
-  /** Of the server. */
+  /** Aborts when the server shuts down. */
   readonly signal: AbortSignal;
 }
 
@@ -30,7 +31,10 @@ export class WebhookAuthorizer implements Mode {
   readonly #settings: WebhookSettings;
   readonly #ground: WebhookGround;
   readonly #allowed: Remembered<Decision>;
-  /** Apart: anybody can ask for so much that is refused that the rest is forgotten. */
+  /**
+   * Unauthorized results have their own cache, so that a flood of denied requests cannot evict
+   * authorized ones.
+   */
   readonly #refused: Remembered<Decision>;
 
   constructor(settings: WebhookSettings, ground: WebhookGround) {
@@ -110,20 +114,23 @@ export class WebhookAuthorizer implements Mode {
   }
 }
 
-/** It is told how long it has. */
+/** Adds the `timeout` query parameter to the webhook's URL. */
 function withTimeout({ place, timeoutMs }: WebhookSettings): WebhookPlace {
   const url = new URL(place.url);
   url.searchParams.set('timeout', `${timeoutMs / 1000}s`);
   return { ...place, url: url.href };
 }
 
-/** The older version has another name for groups. */
+/** Converts the spec to the API version. In v1beta1, `groups` is called `group`. */
 function asIn(version: WebhookSettings['version'], spec: JsonObject): JsonObject {
   const { groups, ...others } = spec;
   return version === 'v1' || groups === undefined ? spec : { ...others, group: groups };
 }
 
-/** A no that cannot be read is none that others may answer. */
+/**
+ * The response is type-checked, so that a malformed denial is an error and is not read as no
+ * opinion.
+ */
 const answerShape: Shape = {
   struct: 'SubjectAccessReview',
   fields: {

@@ -1,4 +1,4 @@
-// Figures of the webhooks that are asked about access, under kube-apiserver's names.
+// Metrics for authorization webhooks, with kube-apiserver's names.
 import type { CallResult } from '../../webhooks/patient-call.js';
 import { Histogram, type MetricFamily, type MetricLine } from '../../../store/index.js';
 
@@ -8,7 +8,7 @@ const prefix = 'apiserver_authorization_';
 const callBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const conditionBounds = [0.001, 0.005, 0.01, 0.025, 0.1, 0.2, 0.25];
 
-/** Lines of one metric, one for each set of labels: the configuration names all there can be. */
+/** The series of one metric, by label set. The configuration bounds their number. */
 class Series<T> {
   readonly #make: () => T;
   readonly #known = new Map<string, { readonly labels: Labels; value: T }>();
@@ -56,12 +56,12 @@ export class WebhookMetrics {
     this.#seconds.change({ name, result }, observe(seconds));
   }
 
-  /** Others decided, because it did not. */
+  /** Counts a failed call after which the request passed to the next authorizer. */
   failedOpen(name: string, result: CallResult): void {
     this.#failedOpen.change({ name, result }, add);
   }
 
-  /** `outcome` of its conditions: a text says what went wrong. */
+  /** Records an evaluation of match conditions. A string `outcome` is an error message. */
   matched(name: string, outcome: boolean | string, seconds: number): void {
     const labels = { type: 'Webhook', name };
     this.#conditionSeconds.change(labels, observe(seconds));
@@ -79,26 +79,30 @@ export class WebhookMetrics {
       lines: series.lines((value) => value.family().lines),
     });
     return [
-      count('webhook_evaluations_total', 'Calls of authorization webhooks.', this.#calls),
-      times('webhook_duration_seconds', 'How long they took.', this.#seconds),
+      count('webhook_evaluations_total', 'Number of calls to authorization webhooks.', this.#calls),
+      times(
+        'webhook_duration_seconds',
+        'Duration of authorization webhook calls in seconds.',
+        this.#seconds,
+      ),
       count(
         'webhook_evaluations_fail_open_total',
-        'Calls that failed, so that others decided.',
+        'Number of failed webhook calls that fell through to the next authorizer.',
         this.#failedOpen,
       ),
       count(
         'match_condition_evaluation_errors_total',
-        'Questions whose match conditions could not be evaluated.',
+        'Number of errors while evaluating match conditions.',
         this.#conditionErrors,
       ),
       count(
         'match_condition_exclusions_total',
-        'Questions that match conditions kept from a webhook.',
+        'Number of requests for which match conditions skipped a webhook.',
         this.#exclusions,
       ),
       times(
         'match_condition_evaluation_seconds',
-        'How long match conditions took.',
+        'Duration of match condition evaluation in seconds.',
         this.#conditionSeconds,
       ),
     ];
