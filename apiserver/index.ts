@@ -1,22 +1,22 @@
 // The library's door: a cluster inside a program, for tests of operators above all. Everything it takes is an option, everything
-// it gives ends with stop(). Read next: cluster/server.ts, which builds the cluster; flags/options.ts, where options come from.
+// it gives ends with stop(). Read next: apiserver/server/server.ts, which builds the cluster; apiserver/flags/library-options.ts, where options come from.
 import { setImmediate } from 'node:timers';
-import { groupsOf, withImpliedGroups } from './access/implied-groups.js';
-import { asClusterError, ClusterError } from './cluster/cluster-error.js';
-import { clusterWords } from './cluster/cluster-lines.js';
-import { createInitialObjects } from './cluster/contents/initial-objects.js';
-import { KubeconfigFile } from './cluster/trust/kubeconfig-file.js';
-import { openLog, type LogLine } from './cluster/log.js';
-import type { ManifestSource } from './cluster/contents/manifests.js';
-import type { StartingPoint } from './cluster/contents/reset.js';
-import { stayFor } from './cluster/stay-for.js';
-import { startServer, type RunningServer } from './cluster/server.js';
-import { configOfOptions, type FlagOptions } from './flags/options.js';
-import { bound } from './object/bound.js';
-import type { LocalClient } from './object/local-client.js';
-import { authenticatedGroup, mastersGroup, type UserInfo } from './object/user-info.js';
+import { groupsOf, withImpliedGroups } from './auth/authentication/implied-groups.js';
+import { asClusterError, ClusterError } from './server/cluster-error.js';
+import { clusterWords } from './server/raft-event-messages.js';
+import { createInitialObjects } from './server/initial-objects/initial-objects.js';
+import { KubeconfigFile } from './server/certs/kubeconfig-file.js';
+import { openLog, type LogLine } from './server/logger.js';
+import type { ManifestSource } from './server/initial-objects/manifests.js';
+import type { StartingPoint } from './server/initial-objects/reset.js';
+import { stayFor } from './server/keep-process-alive.js';
+import { startServer, type RunningServer } from './server/server.js';
+import { configOfOptions, type FlagOptions } from './flags/library-options.js';
+import { bound } from './apimachinery/bind-methods.js';
+import type { LocalClient } from './apimachinery/local-client-types.js';
+import { authenticatedGroup, mastersGroup, type UserInfo } from './apimachinery/user-info.js';
 import { adminName } from './pki/pki.js';
-import { systemClock, type Clock } from '../store/clock.js';
+import { systemClock, type Clock } from '../runtime/clock.js';
 import {
   aClock,
   aFunction,
@@ -28,9 +28,9 @@ import {
 } from '../store/index.js';
 
 export { ClusterError };
-export { ApiError } from './object/api-error.js';
-export type * from './object/local-client.js';
-export type { KubeObject, ObjectMeta } from './object/kube-object.js';
+export { ApiError } from './apimachinery/api-error.js';
+export type * from './apimachinery/local-client-types.js';
+export type { KubeObject, ObjectMeta } from './apimachinery/kube-object.js';
 export type { Clock, FlagOptions, LogLine, ManifestSource };
 
 export interface ClusterOptions extends FlagOptions {

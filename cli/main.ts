@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Where the program begins. A server starts from the program in one script, which was compiled at an earlier start
-// (compiled-program.ts); everything else imports the few modules that it needs.
+// (cli/process/load-bundle.ts); everything else imports the few modules that it needs.
 import module from 'node:module';
 import { commandOf, isServer } from './command-name.js';
 
@@ -11,7 +11,7 @@ const { program } = (isServer(argv) ? await compiled() : undefined) ?? (await mo
 process.exitCode = await program(argv);
 
 async function compiled() {
-  const { compiledProgram } = await import('./compiled-program.js');
+  const { compiledProgram } = await import('./process/load-bundle.js');
   return compiledProgram(commandOf(argv)[0]);
 }
 

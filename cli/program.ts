@@ -1,9 +1,9 @@
 // frontdesk's command line: finds the subcommand and imports only that. A failure is one line on stderr
 // and exit code 1; a mistake in the arguments 2.
 import { commandOf, isServer } from './command-name.js';
-import { commands } from './commands.js';
+import { commands } from './command-table.js';
 
-export { startOver } from './start-over.js';
+export { startOver } from './process/startup-complete.js';
 
 export async function program(argv: readonly string[]): Promise<number> {
   const [first = '', ...rest] = argv;
@@ -21,7 +21,7 @@ export async function program(argv: readonly string[]): Promise<number> {
     const run = await command.load();
     return await run(words);
   } catch (error) {
-    const { describeFailure } = await import('./failure.js');
+    const { describeFailure } = await import('./output/error-message.js');
     const { line, code } = describeFailure(error);
     process.stderr.write(`frontdesk: ${line}\n`);
     return code;
@@ -38,5 +38,5 @@ function endWithReader(): void {
 
 async function help(command: string | undefined): Promise<number> {
   endWithReader();
-  return (await import('./help.js')).help(command);
+  return (await import('./commands/help.js')).help(command);
 }

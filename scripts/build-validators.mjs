@@ -9,14 +9,14 @@ import { transformSync } from 'esbuild';
 import { bundleToString, importString } from './esbuild.mjs';
 import { fromRoot, readJson } from './project.mjs';
 
-/** @typedef {typeof import('../apiserver/types/compile-checks.js')} Compiler */
+/** @typedef {typeof import('../apiserver/schema/compile-validators.js')} Compiler */
 /** @typedef {{ definitions: Parameters<Compiler['compileChecks']>[0] }} Schemas */
 
 const target = fromRoot('dist/bundle/type-checks.txt');
 const schemaFile = 'schemas/kubernetes-types.json';
 
 export async function buildValidators() {
-  const compilerCode = bundleToString('apiserver/types/compile-checks.ts');
+  const compilerCode = bundleToString('apiserver/schema/compile-validators.ts');
   const checksum = createHash('sha256')
     .update(compilerCode)
     .update(readFileSync(fromRoot(schemaFile)))

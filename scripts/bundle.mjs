@@ -33,7 +33,7 @@ const esModules = writeBundle({
 // loads as little as possible.
 const yamlWorker = writeBundle({
   ...nodeOptions,
-  entryPoints: { 'yaml-thread': 'apiserver/rest/yaml-thread.ts' },
+  entryPoints: { 'yaml-thread': 'apiserver/rest/yaml-worker.ts' },
   outdir: 'dist/bundle',
   format: 'esm',
 });

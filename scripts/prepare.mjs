@@ -10,7 +10,7 @@ import { fromRoot, readJson, root } from './project.mjs';
 
 /** @typedef {{ packages: Record<string, { version?: string, optional?: true }> }} Lockfile */
 
-const sourceDirectories = ['apiserver', 'store', 'cli'];
+const sourceDirectories = ['apiserver', 'store', 'runtime', 'cli'];
 const transpiledDirectories = [...sourceDirectories, 'test'];
 
 /**

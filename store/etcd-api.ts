@@ -1,28 +1,28 @@
 // etcd's whole API over one member, put together: on the client URLs gRPC with elections and locks, the JSON gateway and
 // the pages about the member; those pages alone on the metrics URLs. Loaded when URLs are served, and not before: see
 // index.ts.
-import { Gateway } from './etcd/http/gateway.js';
-import { httpHandler } from './etcd/http/handler.js';
-import { startPagesServer } from './etcd/http/pages-server.js';
-import { processMetrics } from './process-metrics.js';
-import { EtcdMetrics } from './etcd/metrics.js';
+import { Gateway } from './etcd-server/http/gateway.js';
+import { httpHandler } from './etcd-server/http/handler.js';
+import { startPagesServer } from './etcd-server/http/metrics-server.js';
+import { processMetrics } from '../runtime/process-metrics.js';
+import { EtcdMetrics } from './etcd-server/metrics.js';
 import {
   etcdServices,
   requestBytesMaxOf,
   startEtcdServer,
   type EtcdServer,
   type EtcdServerOptions,
-} from './etcd/server.js';
-import { electionService } from './etcd/services/election-service.js';
-import { lockService } from './etcd/services/lock-service.js';
-import type { HttpHandler } from './etcd/stream-split.js';
-import { unreadMsDefault } from './etcd/unread.js';
-import { clusterVersion, etcdVersion } from './etcd/version.js';
-import { measureLoopDelay } from './event-loop.js';
-import { familyOf, metric, type MetricFamily } from './metrics.js';
-import type { StoreNode } from './node.js';
+} from './etcd-server/server.js';
+import { electionService } from './etcd-server/services/election-service.js';
+import { lockService } from './etcd-server/services/lock-service.js';
+import type { HttpHandler } from './etcd-server/grpc-http-mux.js';
+import { unreadMsDefault } from './etcd-server/slow-reader-timeout.js';
+import { clusterVersion, etcdVersion } from './etcd-server/version.js';
+import { measureLoopDelay } from '../runtime/event-loop-monitor.js';
+import { familyOf, metric, type MetricFamily } from '../runtime/metrics.js';
+import type { StoreNode } from './member-api.js';
 
-export type { EtcdServer } from './etcd/server.js';
+export type { EtcdServer } from './etcd-server/server.js';
 
 export interface EtcdApiOptions extends Omit<EtcdServerOptions, 'more' | 'http' | 'metrics'> {
   /** etcd --listen-metrics-urls: /metrics, /health and the like, without gRPC and the gateway. */

@@ -1,13 +1,13 @@
 // frontdesk/store: the embedded etcd alone, for programs. What clients of etcd need is at `url`; the program itself needs no
 // client. Read next: kv.ts, what the store does; member/open-member.ts.
 import { setImmediate } from 'node:timers';
-import { checkedKv } from './checked-kv.js';
-import type { Clock } from './clock.js';
+import { checkedKv } from './kv-argument-checks.js';
+import type { Clock } from '../runtime/clock.js';
 import type { EtcdApi } from './etcd-api.js';
-import { aClock, aFunction, aString, strings, wrongOption } from './given-options.js';
+import { aClock, aFunction, aString, strings, wrongOption } from '../runtime/option-validation.js';
 import type { KeyValueStore } from './kv.js';
 import { openMember } from './member/open-member.js';
-import { startEtcdApi } from './on-demand.js';
+import { startEtcdApi } from './lazy-imports.js';
 
 export { StoreError, type StoreErrorCode } from './errors.js';
 export type * from './kv.js';

@@ -2,7 +2,7 @@
 // a cluster, handed down to every floor. Costs nothing while nobody listens: `trace.mark?.('saved', { … })` builds nothing then.
 // Many requests share a log entry, and an entry is saved, committed and seen for all of them at once: marks are joined by the
 // request's id, the entry's index and the revision (journeyOf).
-import type { Clock } from './clock.js';
+import type { Clock } from '../runtime/clock.js';
 import type { Txn } from './kv.js';
 
 /** The trace of a client's own, of which its request is a part (W3C Trace Context). */

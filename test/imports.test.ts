@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const folders = ['apiserver', 'cli', 'store'];
+const folders = ['apiserver', 'cli', 'runtime', 'store'];
 
 type Imports = ReadonlyMap<string, readonly string[]>;
 

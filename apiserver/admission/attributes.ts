@@ -1,6 +1,6 @@
 // Builds the request attributes that webhooks receive and CEL expressions see: an admission.k8s.io
 // AdmissionRequest without its objects.
-import type { JsonObject } from '../object/kube-object.js';
+import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import type { AdmissionRequest } from './chain.js';
 

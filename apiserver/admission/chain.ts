@@ -1,15 +1,15 @@
 // Runs the mutating and validating admission plugins in a fixed order. Mutation runs before the
 // kind's own preparation and validation, and validating admission runs after them. Both phases also
 // run for dry-run requests.
-import { equalJson } from '../object/json.js';
-import type { JsonObject, KubeObject } from '../object/kube-object.js';
-import { readManagers, writeManagers } from '../patch/fields/managers.js';
-import { setManagedFields } from '../patch/fields/update.js';
+import { equalJson } from '../apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import { readManagers, writeManagers } from '../patch/managed-fields/managers.js';
+import { setManagedFields } from '../patch/managed-fields/update.js';
 import type { Resource } from '../kinds/resource.js';
-import type { Guard } from '../storage/guarded-write.js';
-import type { UserInfo } from '../object/user-info.js';
+import type { Guard } from '../storage/preconditions.js';
+import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Tracer } from '../../store/index.js';
-import { Editions } from './editions.js';
+import { Editions } from './reinvocation.js';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 

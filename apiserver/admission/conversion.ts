@@ -1,11 +1,11 @@
 // Converts objects between API versions for admission. Unlike conversion for reads, it does not
 // prune unknown fields of a custom resource: the object may be converted back, and the storage
 // version may define those fields.
-import { cloneJson } from '../object/json.js';
-import { apiVersionOf, type KubeObject } from '../object/kube-object.js';
-import { askerOf } from '../object/user-info.js';
+import { cloneJson } from '../apimachinery/json/json.js';
+import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
+import { askerOf } from '../apimachinery/user-info.js';
 import type { AdmissionRequest } from './chain.js';
-import type { Catalog } from '../kinds/catalog.js';
+import type { Catalog } from '../kinds/resource-registry.js';
 import type { Resource } from '../kinds/resource.js';
 
 /**

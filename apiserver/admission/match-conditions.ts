@@ -1,12 +1,12 @@
 // Compiles and evaluates matchConditions. A webhook or policy is skipped if any of them is false.
 import { compileCondition } from '../cel/admission-variables.js';
-import type { Compiled } from '../cel/kubernetes.js';
-import { Pace } from '../cel/pace.js';
-import { Failure } from '../cel/run/failure.js';
-import type { JsonObject } from '../object/kube-object.js';
-import type { Steps } from '../object/steps.js';
-import { children, text } from '../kinds/rules/fields.js';
-import { evaluate, type Values } from './expressions.js';
+import type { Compiled } from '../cel/environment.js';
+import { Pace } from '../cel/compile-budget.js';
+import { Failure } from '../cel/interpreter/error-value.js';
+import type { JsonObject } from '../apimachinery/kube-object.js';
+import type { Steps } from '../apimachinery/incremental.js';
+import { children, text } from '../kinds/validation/field-accessors.js';
+import { evaluate, type Values } from './cel-evaluation.js';
 
 export interface Condition {
   readonly name: string;

@@ -1,15 +1,15 @@
 // Matches requests against the rules, objectSelector and namespaceSelector of a webhook or policy.
 // With `matchPolicy: Equivalent`, a rule for one version of a resource also matches its other
 // versions.
-import { labelSelectorFrom, type LabelSelector } from '../object/selectors.js';
+import { labelSelectorFrom, type LabelSelector } from '../apimachinery/selectors/label-selector.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../object/kube-object.js';
+} from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
-import { children, text, texts } from '../kinds/rules/fields.js';
+import { children, text, texts } from '../kinds/validation/field-accessors.js';
 import type { AdmissionRequest } from './chain.js';
 
 interface MatchRule {

@@ -1,5 +1,5 @@
 // A helper with which plugins select the requests that they handle.
-import type { KubeObject } from '../object/kube-object.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { AdmissionRequest, Operation } from './chain.js';
 
 /** Returns the request's object if the resource and operation match and there is no subresource. */

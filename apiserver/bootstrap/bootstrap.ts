@@ -1,11 +1,11 @@
 // Bootstrap: what every cluster has from its first moment: the four namespaces, the two system priority classes,
 // the default RBAC and flow control, the local APIServices. Runs at each start before the
 // server is ready; what is there already stays as it is.
-import type { KubeObject } from '../object/kube-object.js';
-import { formatTime } from '../object/time.js';
-import { localApiServices } from '../kinds/api-service/served-groups.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import { formatTime } from '../apimachinery/time.js';
+import { localApiServices } from '../kinds/apiregistration/local-api-services.js';
 import type { RestDeps } from '../rest/rest-deps.js';
-import { defaultFlowControl } from '../kinds/standing-flow-control.js';
+import { defaultFlowControl } from '../kinds/flowcontrol/bootstrap-config.js';
 import { defaultRbac } from './default-rbac.js';
 import { alike, nowMark, seed } from './seed.js';
 

@@ -1,7 +1,7 @@
 // The default RBAC objects, from the compact table in manifests/bootstrap/rbac.json (its notation is explained
 // there). Aggregated roles come with their rules filled in.
 import { readFileSync } from 'node:fs';
-import type { JsonObject, KubeObject } from '../object/kube-object.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { packagePath } from '../paths.js';
 
 /** [groups, resources, verbs, names?] or [urls, verbs]. */

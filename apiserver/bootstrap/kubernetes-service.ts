@@ -1,8 +1,8 @@
 // The Service `kubernetes`: how clients inside the cluster find this server. The leader says where it listens.
-import { equalJson } from '../object/json.js';
-import type { JsonObject, KubeObject } from '../object/kube-object.js';
-import { formatTime } from '../object/time.js';
-import { serviceCidrFinalizer } from '../kinds/service-cidr.js';
+import { equalJson } from '../apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import { formatTime } from '../apimachinery/time.js';
+import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
 import { placeOf, type RestDeps } from '../rest/rest-deps.js';
 import { seedMissing } from './seed.js';
 

@@ -1,11 +1,11 @@
 // Seeding: objects that must exist are created if they do not, many in one transaction. They are written in
 // their final form (defaults and status included), so that a start touches no schema.
-import { parseApiVersion, type KubeObject } from '../object/kube-object.js';
-import { stringifyJson } from '../object/json.js';
-import { formatTime } from '../object/time.js';
+import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
+import { formatTime } from '../apimachinery/time.js';
 import type { Resource } from '../kinds/resource.js';
 import { placeOf, type RestDeps } from '../rest/rest-deps.js';
-import { guarded } from '../storage/store-failure.js';
+import { guarded } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/store-keys.js';
 import type { Compare, Op } from '../../store/index.js';
 

@@ -1,9 +1,9 @@
 // Declares the CEL variables available to admission webhooks and policies: `object`, `oldObject`,
 // `namespaceObject`, `request`, `authorizer` and `params`.
-import type { SchemaNode } from '../object/schema-node.js';
-import { compile, CompileError, type Compiled, type Declared } from './kubernetes.js';
-import { abstract, shownType, types, type Type } from './check/types.js';
-import { isSame } from './check/type-parts.js';
+import type { SchemaNode } from '../apimachinery/schema-node.js';
+import { compile, CompileError, type Compiled, type Declared } from './environment.js';
+import { abstract, shownType, types, type Type } from './checker/types.js';
+import { isSame } from './checker/type-params.js';
 import { schemaType } from './schema/schema-type.js';
 
 const text: SchemaNode = { type: 'string' };

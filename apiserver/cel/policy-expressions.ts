@@ -1,12 +1,12 @@
 // Compiles the expressions of an admission policy. Each entry of `variables` may reference those
 // declared before it.
-import type { JsonObject } from '../object/kube-object.js';
-import type { Steps } from '../object/steps.js';
+import type { JsonObject } from '../apimachinery/kube-object.js';
+import type { Steps } from '../apimachinery/incremental.js';
 import { compileAs, policyVariables } from './admission-variables.js';
-import { shownType, types, type ObjectType, type Type } from './check/types.js';
-import { isSame, withParts } from './check/type-parts.js';
-import { compile, CompileError, type Compiled, type Declared } from './kubernetes.js';
-import { Pace } from './pace.js';
+import { shownType, types, type ObjectType, type Type } from './checker/types.js';
+import { isSame, withParts } from './checker/type-params.js';
+import { compile, CompileError, type Compiled, type Declared } from './environment.js';
+import { Pace } from './compile-budget.js';
 
 /** A compiled expression, or its compilation error message. */
 export type Program = Compiled | string;

@@ -1,21 +1,21 @@
 // The page's own small server: its files, the stream of facts, the registry at a moment, and orders. On this machine only.
 import { readFile } from 'node:fs/promises';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
-import { drained } from '../http/answers/drained.js';
+import { drained } from '../http/response/wait-for-drain.js';
 import { StoreError } from '../../store/index.js';
-import type { UserInfo } from '../object/user-info.js';
-import { laterTurn } from '../storage/later-turn.js';
+import type { UserInfo } from '../apimachinery/user-info.js';
+import { laterTurn } from '../../runtime/scheduler/yield.js';
 import { bundlePath } from '../paths.js';
-import { AtOnce, TooMuchAsked } from './at-once.js';
-import type { Chronicle } from './chronicle.js';
-import type { Door, Viewer } from './door.js';
+import { AtOnce, TooMuchAsked } from './concurrency-limit.js';
+import type { Chronicle } from './event-buffer.js';
+import type { Door, Viewer } from './session-auth.js';
 import { EventStream } from './event-stream.js';
-import type { KeyPage } from './listed-keys.js';
-import { OrderRefused } from './orders.js';
+import type { KeyPage } from './key-list.js';
+import { OrderRefused } from './control-commands.js';
 import { PerfettoFile } from './perfetto.js';
-import { isCompacted, type Registry } from './registry.js';
-import type { Sight } from './sight.js';
-import { readOrder, type Order } from './story.js';
+import { isCompacted, type Registry } from './key-browser.js';
+import type { Sight } from './viewer-permissions.js';
+import { readOrder, type Order } from './events.js';
 
 export interface AppParts {
   readonly door: Door;

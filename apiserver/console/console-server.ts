@@ -1,20 +1,20 @@
 // ConsoleServer: the page of a cluster, wherever its members live: joins what they tell, follows the keys, and serves those who look.
-// While nobody looks it follows nothing, unless it is to remember everything from the start. Read next: story.ts, app.ts.
+// While nobody looks it follows nothing, unless it is to remember everything from the start. Read next: events.ts, app.ts.
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { withPipelining, type Clock, type KeyValueStore } from '../../store/index.js';
-import type { UserInfo } from '../object/user-info.js';
+import type { UserInfo } from '../apimachinery/user-info.js';
 import { consoleApp } from './app.js';
-import { Chronicle } from './chronicle.js';
-import { Door } from './door.js';
-import { Gathered } from './gathered.js';
-import type { MemberLink } from './link.js';
-import { Orders } from './orders.js';
+import { Chronicle } from './event-buffer.js';
+import { Door } from './session-auth.js';
+import { Gathered } from './event-batcher.js';
+import type { MemberLink } from './member-link.js';
+import { Orders } from './control-commands.js';
 import type { Processes } from './processes.js';
-import { Registry } from './registry.js';
-import { Sight, type SightParts } from './sight.js';
-import type { Fact, Order } from './story.js';
+import { Registry } from './key-browser.js';
+import { Sight, type SightParts } from './viewer-permissions.js';
+import type { Fact, Order } from './events.js';
 
 export interface Users extends SightParts {
   readonly userOfToken: (token: string) => Promise<UserInfo | undefined>;

@@ -1,7 +1,7 @@
 // /debug/trace?seconds=5: the way of every request of the next seconds, as a file for Perfetto, written while it happens. It ends when
 // the time is over, at once when the client leaves, and early, but whole, when it is large or its reader slow.
-import { badRequest } from '../object/api-error.js';
-import type { Call, Output, Reply } from '../http/call.js';
+import { badRequest } from '../apimachinery/api-error.js';
+import type { Call, Output, Reply } from '../http/request-context.js';
 import { PerfettoFile } from './perfetto.js';
 import { Recorder, type Recorded } from './recorder.js';
 

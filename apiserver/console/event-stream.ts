@@ -1,10 +1,10 @@
 // The stream to one browser (EventSource), at the pace of its reader. One that falls far behind is told nothing until it has read what
 // it has, and then begins anew with what is remembered: nobody waits for it, and what waits for it is shared with all others.
 import type { ServerResponse } from 'node:http';
-import { drained } from '../http/answers/drained.js';
-import { laterTurn } from '../storage/later-turn.js';
-import type { Batch, Chronicle } from './chronicle.js';
-import { Sight } from './sight.js';
+import { drained } from '../http/response/wait-for-drain.js';
+import { laterTurn } from '../../runtime/scheduler/yield.js';
+import type { Batch, Chronicle } from './event-buffer.js';
+import { Sight } from './viewer-permissions.js';
 
 /** More than the chronicle remembers: else a stream would be behind as soon as it begins. */
 const waitingCharactersMax = 8 * 1024 * 1024;

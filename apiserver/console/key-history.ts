@@ -1,10 +1,10 @@
 // What became of one key: its last changes, field by field. However long its history and however large its values are, little of it
 // is in memory at a time.
 import type { KeyValue, KeyValueStore, WatchEvent } from '../../store/index.js';
-import { laterTurn } from '../storage/later-turn.js';
+import { laterTurn } from '../../runtime/scheduler/yield.js';
 import { changesOf, withoutOwners } from './request-details.js';
 import { isTakenApart, kindOf, objectOf } from './stored-value.js';
-import type { FieldChange } from './story.js';
+import type { FieldChange } from './events.js';
 
 export interface PastChange {
   readonly revision: number;

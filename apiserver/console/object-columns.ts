@@ -1,8 +1,8 @@
 // The columns with which `kubectl get` shows objects, by the folder that their keys are in. Loaded when somebody asks for a table.
-import { customResourceDefinition } from '../custom/definition-strategy.js';
-import { builtInResources } from '../kinds/built-in.js';
+import { customResourceDefinition } from '../crd/crd-strategy.js';
+import { builtInResources } from '../kinds/built-in-resources.js';
 import { plainColumns } from '../kinds/columns/cells.js';
-import { builtInKinds } from '../kinds/kinds.js';
+import { builtInKinds } from '../kinds/built-in-kinds.js';
 import type { Column } from '../kinds/resource.js';
 
 /** Nothing is made here: addresses and ports play no part. */

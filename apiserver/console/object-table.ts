@@ -1,9 +1,9 @@
 // A folder's objects as `kubectl get` shows them, at any revision that is not compacted.
 import { prefixEnd, type KeyValueStore } from '../../store/index.js';
-import { parseOwnJson } from '../object/json.js';
-import { isJsonObject } from '../object/kube-object.js';
+import { parseOwnJson } from '../apimachinery/json/json.js';
+import { isJsonObject } from '../apimachinery/kube-object.js';
 import type { Column } from '../kinds/resource.js';
-import { laterTurn } from '../storage/later-turn.js';
+import { laterTurn } from '../../runtime/scheduler/yield.js';
 import { protobufToJson } from '../storage/stored-protobuf.js';
 
 export interface ObjectTable {

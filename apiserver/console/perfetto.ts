@@ -1,8 +1,8 @@
 // A file that Perfetto (ui.perfetto.dev) and chrome://tracing open: a process a member, on its rows the requests with their steps,
 // beside them how long each entry of the log took to each member's disk. Format: "Trace Event Format", JSON object form.
 // Slices of a row must lie inside one another or apart; what may overlap is written as a pair of nestable events ('b', 'e').
-import { Journeys, type Journey } from './journeys.js';
-import type { Fact, Time } from './story.js';
+import { Journeys, type Journey } from './request-spans.js';
+import type { Fact, Time } from './events.js';
 
 interface TraceEvent {
   readonly name: string;

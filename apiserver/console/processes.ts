@@ -1,5 +1,5 @@
 // The members' processes, where the page is served by who runs them (cli/learn).
-import type { Time } from './story.js';
+import type { Time } from './events.js';
 
 /** What only who runs the processes can do. Each tells of itself by a `state` fact. */
 export interface Processes {

@@ -1,13 +1,13 @@
 // Recorder: turns the marks of one server's trace into facts, while somebody follows: for the page, where an eye must keep up
-// (pace.ts), or for a program that chooses the requests it wants. Read next: story.ts.
-import { parseRequestInfo, type RequestInfo } from '../http/stages/request-info.js';
+// (request-sampler.ts), or for a program that chooses the requests it wants. Read next: events.ts.
+import { parseRequestInfo, type RequestInfo } from '../http/filters/request-info.js';
 import type { Clock, Marked, Obstacles, StoreNode, Trace } from '../../store/index.js';
-import { mastersGroup } from '../object/user-info.js';
-import { Gathered } from './gathered.js';
-import { Pace } from './pace.js';
-import { followPulse } from './pulse.js';
+import { mastersGroup } from '../apimachinery/user-info.js';
+import { Gathered } from './event-batcher.js';
+import { Pace } from './request-sampler.js';
+import { followPulse } from './member-status.js';
 import { askOf, filledFields } from './request-details.js';
-import type { Fact, Station } from './story.js';
+import type { Fact, Station } from './events.js';
 
 /** The parts of a running server that are looked at. */
 export interface Recorded {

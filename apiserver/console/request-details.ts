@@ -1,8 +1,8 @@
 // What a write became on its way: the fields that were filled in, and what it asks of the store.
 import type { Txn } from '../../store/index.js';
-import { changedFields } from '../object/changed-fields.js';
-import { parseYamlDocument } from '../object/yaml.js';
-import type { Fact, FieldChange } from './story.js';
+import { changedFields } from '../apimachinery/json/diff.js';
+import { parseYamlDocument } from '../apimachinery/yaml/yaml.js';
+import type { Fact, FieldChange } from './events.js';
 
 interface Asked {
   readonly told: Omit<Extract<Fact, { type: 'asks' }>, 'type' | 'at' | 'member' | 'id'>;
@@ -16,7 +16,7 @@ const valueMax = 200;
 /** Nobody reads the differences of more, and they would take longer than the request. */
 const comparedBytesMax = 64 * 1024;
 
-/** Undefined: it writes nothing. Its first operation is the object's own (storage/guarded-write.ts). */
+/** Undefined: it writes nothing. Its first operation is the object's own (apiserver/storage/preconditions.ts). */
 export function askOf({ compare, success }: Txn): Asked | undefined {
   const [own, ...others] = success;
   if (own?.type !== 'put' && own?.type !== 'delete') return undefined;

@@ -1,5 +1,5 @@
 // A stored value as people read it.
-import { yamlOf } from '../http/answers/yaml-body.js';
+import { yamlOf } from '../http/response/yaml-body.js';
 import { protobufToJson } from '../storage/stored-protobuf.js';
 
 const decoder = new TextDecoder();

@@ -1,20 +1,20 @@
 // A ServiceCIDR is ready once this controller has seen it, and goes only when no address would be left without a range: its IPAddresses
 // are inside another one, or there are none (KEP-1880). kube-controller-manager's controller of this name does the same.
-import { setCondition, type Condition } from '../custom/conditions.js';
-import { parseCidr } from '../object/addresses.js';
-import type { KubeObject } from '../object/kube-object.js';
-import { formatTime } from '../object/time.js';
+import { setCondition, type Condition } from '../crd/conditions.js';
+import { parseCidr } from '../apimachinery/ip.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import { formatTime } from '../apimachinery/time.js';
 import type { Resource } from '../kinds/resource.js';
-import { texts } from '../kinds/rules/fields.js';
-import { addressManager } from '../kinds/service/cidrs.js';
-import { AddressRange } from '../kinds/service/ranges.js';
-import { serviceCidrFinalizer } from '../kinds/service-cidr.js';
+import { texts } from '../kinds/validation/field-accessors.js';
+import { addressManager } from '../kinds/core/service/cidrs.js';
+import { AddressRange } from '../kinds/core/service/allocator-ranges.js';
+import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
 import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import { inform } from '../storage/informer.js';
-import type { ControllerContext } from './controller.js';
-import { controllerClient, onlyWhile, refOf, unlessGone } from './controller-client.js';
-import { WorkQueue } from './work-queue.js';
+import type { ControllerContext } from './framework/types.js';
+import { controllerClient, onlyWhile, refOf, unlessGone } from './framework/client.js';
+import { WorkQueue } from './framework/work-queue.js';
 
 export const serviceCidrsName = 'service-cidr-controller';
 /** Its role is bound to this one. */

@@ -6,13 +6,13 @@ import {
   texts,
   versionsOfConfig,
   type ConfigKind,
-} from '../object/config-file.js';
-import { invalid, required, type FieldError } from '../object/field-error.js';
-import { isJsonObject, type JsonObject } from '../object/kube-object.js';
-import { child, children, text, texts as textsIn } from '../kinds/rules/fields.js';
+} from '../apimachinery/config-file.js';
+import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.js';
+import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
+import { child, children, text, texts as textsIn } from '../kinds/validation/field-accessors.js';
 import { cipherKinds, type CipherName } from './ciphers.js';
 import { isMeant, resourceErrors } from './resource-patterns.js';
-import type { KeysOfResource, SealingKey } from './sealing.js';
+import type { KeysOfResource, SealingKey } from './value-transformer.js';
 
 const keys = struct('KeysConfiguration', {
   keys: { list: struct('Key', texts('name', 'secret')) },

@@ -1,7 +1,7 @@
 // Which resources an entry of an EncryptionConfiguration is about: `secrets`, `widgets.example.com`, `*.apps`, `*.` (those without
 // a group), `*.*` (all).
-import { invalid, type FieldError } from '../object/field-error.js';
-import type { SealedResource } from './sealing.js';
+import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
+import type { SealedResource } from './value-transformer.js';
 
 interface Pattern {
   readonly plural: string;

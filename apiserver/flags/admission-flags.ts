@@ -1,6 +1,6 @@
 // Flags of admission: which plugins run, and what they are to do.
-import { must, UsageError, type FlagTable, type FlagValues } from './flag-table.js';
-import { admissionPlugins, integerIn, nonEmpty } from './flag-values.js';
+import { must, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
+import { admissionPlugins, integerIn, nonEmpty } from './parser/value-parsers.js';
 
 const secondsMax = 2 ** 31 - 1;
 

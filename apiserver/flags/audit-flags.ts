@@ -1,6 +1,6 @@
 // Flags of the audit log: where it goes, what comes into it, how much of it is kept.
-import { must, type FlagTable, type FlagValues } from './flag-table.js';
-import { boolean, integerIn, nonEmpty } from './flag-values.js';
+import { must, type FlagTable, type FlagValues } from './parser/parse.js';
+import { boolean, integerIn, nonEmpty } from './parser/value-parsers.js';
 
 export const auditFlags = {
   'audit-log-path': {

@@ -1,12 +1,12 @@
 // Flags that say who decides what users may do.
-import { must, UsageError, type FlagTable, type FlagValues } from './flag-table.js';
+import { must, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
 import {
   authorizationModes,
   durationIn,
   nonEmpty,
   oneOf,
   type AuthorizationMode,
-} from './flag-values.js';
+} from './parser/value-parsers.js';
 
 const dayMs = 24 * 3600 * 1000;
 

@@ -1,7 +1,7 @@
 // --auto-compaction-mode and --auto-compaction-retention, read as etcd reads them: a plain number counts hours in
 // periodic mode and revisions in revision mode; 0 switches the store's own compaction off.
-import { UsageError } from './flag-table.js';
-import { goDuration } from '../object/duration.js';
+import { UsageError } from './parser/parse.js';
+import { goDuration } from '../apimachinery/duration.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';
 
 const hourMs = 3_600_000;

@@ -1,6 +1,6 @@
 // TLS cipher suites by the names that Go's programs take in flags, as OpenSSL wants them. Those of TLS 1.3 cannot be chosen,
 // there as here: they are taken and change nothing.
-import { list } from './flag-values.js';
+import { list } from './parser/value-parsers.js';
 
 const suites = new Set(
   `TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA

@@ -1,21 +1,21 @@
-// Config: what a cluster is built from. Flags and environment, or the options of a program (options.ts), become one checked
+// Config: what a cluster is built from. Flags and environment, or the options of a program (library-options.ts), become one checked
 // value. Read next: server-flags.ts, the table of the flags.
 import { join } from 'node:path';
 import { isGateOn } from './feature-gates.js';
-import { must, parseArguments, UsageError, type FlagValues } from './flag-table.js';
+import { must, parseArguments, UsageError, type FlagValues } from './parser/parse.js';
 import { auditConfig, type AuditConfig } from './audit-flags.js';
 import { admissionConfig, type AdmissionConfig } from './admission-flags.js';
-import { servesStorageMigration } from './api-switches.js';
+import { servesStorageMigration } from './runtime-config.js';
 import { etcdConfig, type EtcdConfig } from './etcd-config.js';
 import { authorizationConfig, type AuthorizationConfig } from './authorization-flags.js';
-import type { AuthorizationMode } from './flag-values.js';
+import type { AuthorizationMode } from './parser/value-parsers.js';
 import { flags } from './server-flags.js';
 import { memberConfig, type MemberConfig } from './member-config.js';
-import { signInConfig, type SignInConfig } from './sign-in-config.js';
+import { signInConfig, type SignInConfig } from './authentication-config.js';
 
 export { flags } from './server-flags.js';
 export type { MemberConfig } from './member-config.js';
-export { UsageError } from './flag-table.js';
+export { UsageError } from './parser/parse.js';
 
 export interface Config {
   readonly bindAddress: string;

@@ -1,5 +1,5 @@
 // EtcdConfig: where the etcd is that an API server without a store of its own keeps its objects in.
-import { must, UsageError, type FlagValues } from './flag-table.js';
+import { must, UsageError, type FlagValues } from './parser/parse.js';
 import type { etcdFlags } from './etcd-flags.js';
 import type { MemberConfig } from './member-config.js';
 

@@ -1,6 +1,6 @@
 // The flags of an API server that keeps its objects in an etcd of somebody else's. Names and meanings are kube-apiserver's.
-import { etcdServers, durationIn, keyPrefix, nonEmpty } from './flag-values.js';
-import type { FlagTable } from './flag-table.js';
+import { etcdServers, durationIn, keyPrefix, nonEmpty } from './parser/value-parsers.js';
+import type { FlagTable } from './parser/parse.js';
 
 const dayMs = 24 * 3600 * 1000;
 

@@ -1,7 +1,7 @@
 // The feature gates of kube-apiserver 1.36, and what --feature-gates may say of each here. A gate may be given as things are; one
 // of other components, or of how kube-apiserver works inside, either way: nobody sees a difference. What is left would be
 // expected to change something, and is refused.
-import { boolean, list } from './flag-values.js';
+import { boolean, list } from './parser/value-parsers.js';
 
 /** Those that are switched here, and how they are by default. */
 const switchedGates = { StorageVersionMigrator: false, ConstrainedImpersonation: true };

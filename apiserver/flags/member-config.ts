@@ -2,9 +2,9 @@
 // store's flags (store-flags.ts); what the values must not contradict is checked here, in etcd's order and words.
 import type { SecureVersion } from 'node:tls';
 import { autoCompaction } from './auto-compaction.js';
-import { must, UsageError, type FlagValues } from './flag-table.js';
+import { must, UsageError, type FlagValues } from './parser/parse.js';
 import type { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
-import { hostAndPort, isSecure, type NamedPeer } from './url-values.js';
+import { hostAndPort, isSecure, type NamedPeer } from './parser/url-parsers.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';
 
 /** Files of PEM texts. */

@@ -1,6 +1,6 @@
 // From flags to what the store is opened with: the one place where the names meet.
 import { join } from 'node:path';
-import { UsageError } from './flag-table.js';
+import { UsageError } from './parser/parse.js';
 import type { MemberConfig } from './member-config.js';
 import type { MemberOptions } from '../../store/index.js';
 

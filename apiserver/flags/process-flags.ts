@@ -1,6 +1,6 @@
 // The flags of a server that has its process to itself: no cluster knows of them, and startCluster has no such options.
-import type { FlagTable } from './flag-table.js';
-import { boolean, consoleMode, integerIn, nonEmpty, oneOf } from './flag-values.js';
+import type { FlagTable } from './parser/parse.js';
+import { boolean, consoleMode, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
 
 export const processFlags = {
   'ready-format': {

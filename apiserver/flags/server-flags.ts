@@ -1,10 +1,10 @@
 // The server's flags: the table that parsing, --help and docs/cli.md follow. Names and meanings are
 // kube-apiserver's and etcd's. Read next: config.ts (what becomes of them).
-import { accountFlags } from './account-flags.js';
+import { accountFlags } from './service-account-flags.js';
 import { admissionFlags } from './admission-flags.js';
 import { auditFlags } from './audit-flags.js';
 import { authorizationFlags } from './authorization-flags.js';
-import type { FlagTable } from './flag-table.js';
+import type { FlagTable } from './parser/parse.js';
 import {
   serviceUrls,
   boolean,
@@ -16,12 +16,12 @@ import {
   nonEmpty,
   oneOf,
   portRange,
-} from './flag-values.js';
-import { apiSwitches } from './api-switches.js';
+} from './parser/value-parsers.js';
+import { apiSwitches } from './runtime-config.js';
 import { etcdFlags } from './etcd-flags.js';
-import { frontProxyFlags } from './front-proxy-flags.js';
+import { frontProxyFlags } from './request-header-flags.js';
 import { processFlags } from './process-flags.js';
-import { signInFlags } from './sign-in-flags.js';
+import { signInFlags } from './authentication-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
 
 const dayMs = 24 * 3600 * 1000;

@@ -1,8 +1,8 @@
 // The flags of the store, as `serve` has them; `etcd` takes the same rows with etcd's defaults (cli/etcd/flags.ts). Names
 // and meanings are etcd's.
-import type { FlagTable } from './flag-table.js';
-import { boolean, durationIn, integerIn, nonEmpty, oneOf } from './flag-values.js';
-import { bindUrls, initialCluster, someUrls } from './url-values.js';
+import type { FlagTable } from './parser/parse.js';
+import { boolean, durationIn, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
+import { bindUrls, initialCluster, someUrls } from './parser/url-parsers.js';
 
 /** Limits and pace. */
 export const storeFlags = {

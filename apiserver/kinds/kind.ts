@@ -1,6 +1,6 @@
 // Kind: all that the server knows of a built-in kind beyond its schema and its verbs (schemas/resources.json). Each has
-// one value of this type in a file or folder of its name, and one row in kinds.ts. What is left out is false or empty.
-import type { JsonObject } from '../object/kube-object.js';
+// one value of this type in a file or folder of its name, and one row in built-in-kinds.ts. What is left out is false or empty.
+import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { Resource, StorageRow, Strategy } from './resource.js';
 
 /** Said of the row as it is; resource.ts describes them. */

@@ -1,12 +1,12 @@
 // Resource: a served kind as a row. Everything the server does for a kind it reads from here; a CRD
 // becomes the same row at run time. What data cannot say is a Strategy.
-import type { FieldError } from '../object/field-error.js';
-import type { InsteadOfCopies } from '../object/json-gaps.js';
-import type { GroupVersionKind, Json, JsonObject, KubeObject } from '../object/kube-object.js';
-import type { Steps } from '../object/steps.js';
+import type { FieldError } from '../apimachinery/validation/field-error.js';
+import type { InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
+import type { GroupVersionKind, Json, JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import type { Steps } from '../apimachinery/incremental.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
-import type { Guard } from '../storage/guarded-write.js';
-import type { SchemaName } from '../types/openapi.js';
+import type { Guard } from '../storage/preconditions.js';
+import type { SchemaName } from '../schema/type-registry.js';
 
 export type Verb =
   'create' | 'delete' | 'deletecollection' | 'get' | 'list' | 'patch' | 'update' | 'watch';
@@ -188,7 +188,7 @@ export interface AllocationContext extends StrategyContext {
 
 /** What a kind adds to the generic flow. Functions may change the object they are given: it is the request's own. */
 export interface Strategy {
-  /** Fills in what was left out, as rules/defaults.ts tells. Filling it in again changes nothing. */
+  /** Fills in what was left out, as apiserver/kinds/validation/defaults.ts tells. Filling it in again changes nothing. */
   readonly applyDefaults?: (object: KubeObject) => void;
   /** Clears what a creator may not set (status, ...), sets what only the server may. */
   readonly prepareForCreate?: (object: KubeObject, context: StrategyContext) => void;

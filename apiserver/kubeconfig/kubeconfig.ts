@@ -1,9 +1,9 @@
 // Loads kubeconfig files, for the CLI and for the server's webhooks.
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
-import { setKey } from '../object/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
-import { readDocuments } from '../object/manifest-reader.js';
+import { setKey } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { readDocuments } from '../apimachinery/manifest-reader.js';
 
 export interface Cluster {
   readonly server?: string;

@@ -1,12 +1,12 @@
 // JSON patch (RFC 6902) with the real server's deviations: `replace` and `copy` of a missing object member work
 // as if it were null, `add` cannot replace the whole document, negative indexes count from the end.
 // The target and the patch stay as they are. Where paths lead: json-pointer.ts.
-import { ApiError, badRequest, entityTooLarge } from '../object/api-error.js';
-import { cloneJson, equalJson, ownedDepthMax, stringifyJson } from '../object/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
-import type { Steps } from '../object/steps.js';
+import { ApiError, badRequest, entityTooLarge } from '../apimachinery/api-error.js';
+import { cloneJson, equalJson, ownedDepthMax, stringifyJson } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import type { Steps } from '../apimachinery/incremental.js';
 import * as pointer from './json-pointer.js';
-import { getMember } from './fields/members.js';
+import { getMember } from './managed-fields/safe-properties.js';
 import { jsonKind, unfitPatch } from './patch-errors.js';
 
 export const operationsMax = 10_000;

@@ -1,9 +1,9 @@
 // JSON merge patch (RFC 7386): null removes, objects merge, everything else replaces. Neither argument is
 // changed; the result shares with both of them.
-import { badRequest } from '../object/api-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
-import { membersPerStep, type Steps } from '../object/steps.js';
-import { deleteMember, getMember, setMember } from './fields/members.js';
+import { badRequest } from '../apimachinery/api-error.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { membersPerStep, type Steps } from '../apimachinery/incremental.js';
+import { deleteMember, getMember, setMember } from './managed-fields/safe-properties.js';
 
 /** Throws 400 when the patch is neither an object nor an array (what a Kubernetes object could become of it). */
 export function* applyMergePatch(target: Json, patch: Json): Steps<Json> {

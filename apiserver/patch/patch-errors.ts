@@ -1,7 +1,7 @@
 // The three ways a patch fails, with the codes and words of the real server: the patch is malformed (400), it
 // does not fit the object (422, the reason is only logged), or its content makes no sense for the type (500).
-import { ApiError, badRequest } from '../object/api-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
+import { ApiError, badRequest } from '../apimachinery/api-error.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 
 /** 422 without a kind or name; the real server tells the client no more than this either. */
 export function unfitPatch(why: string, cause: Error = new Error(why)): ApiError {

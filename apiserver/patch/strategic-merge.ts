@@ -1,14 +1,14 @@
 // Strategic merge patch: a merge patch that knows the type of what it changes. The type says which lists are merged item
-// by item (keyed-list.ts); members of the patch that begin with `$` say what a merge alone cannot (map-change.ts).
-import { entityTooLarge } from '../object/api-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
-import { eachInSteps, membersPerStep, type Steps } from '../object/steps.js';
-import { anything, type Field, type Type } from '../object/type.js';
-import { deleteMember, getMember, setMember } from './fields/members.js';
+// by item (strategic-merge-list.ts); members of the patch that begin with `$` say what a merge alone cannot (strategic-merge-directives.ts).
+import { entityTooLarge } from '../apimachinery/api-error.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { eachInSteps, membersPerStep, type Steps } from '../apimachinery/incremental.js';
+import { anything, type Field, type Type } from '../apimachinery/compiled-type.js';
+import { deleteMember, getMember, setMember } from './managed-fields/safe-properties.js';
 import { unclassified } from './patch-errors.js';
-import { assertShape } from './patched-shape.js';
-import { assertOrdered, mergeList, typeText, type ChangeItem } from './keyed-list.js';
-import { memberChanges, retained, wholeMap, type MemberChange } from './map-change.js';
+import { assertShape } from './patched-type-check.js';
+import { assertOrdered, mergeList, typeText, type ChangeItem } from './strategic-merge-list.js';
+import { memberChanges, retained, wholeMap, type MemberChange } from './strategic-merge-directives.js';
 
 /** Changes neither argument; the result may share with both of them. */
 export function* applyStrategicMergePatch(

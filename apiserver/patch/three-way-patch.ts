@@ -1,10 +1,10 @@
 // Computes the patch of a client-side apply. The patch sets what the manifest changes in the live
 // object, removes what the previous manifest had and this one lacks, and leaves the rest alone.
-import { equalJson } from '../object/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
-import { atOnce } from '../object/steps.js';
-import { anything, type Field, type Type } from '../object/type.js';
-import { getMember, setMember } from './fields/members.js';
+import { equalJson } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { atOnce } from '../apimachinery/incremental.js';
+import { anything, type Field, type Type } from '../apimachinery/compiled-type.js';
+import { getMember, setMember } from './managed-fields/safe-properties.js';
 import { applyStrategicMergePatch } from './strategic-merge.js';
 
 export interface Versions<T> {

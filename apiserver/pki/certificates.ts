@@ -1,4 +1,4 @@
-// X.509 v3 certificates (RFC 5280) over P-256 keys: a CA, server and client certificates. node:crypto makes keys and signs; der.ts
+// X.509 v3 certificates (RFC 5280) over P-256 keys: a CA, server and client certificates. node:crypto makes keys and signs; der-writer.ts
 // writes the rest. Imported only when something must be made. Read next: pki.ts (files).
 import {
   createECDH,
@@ -23,7 +23,7 @@ import {
   time,
   truth,
   type Der,
-} from './der.js';
+} from './der-writer.js';
 
 /** PEM texts of a certificate and its key. */
 export interface KeyPair {

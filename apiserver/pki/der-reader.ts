@@ -1,4 +1,4 @@
-// DER, read: elements side by side, each with its type and what is in it. Writing it: der.ts.
+// DER, read: elements side by side, each with its type and what is in it. Writing it: der-writer.ts.
 
 export const tag = {
   integer: 0x02,

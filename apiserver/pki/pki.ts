@@ -5,7 +5,7 @@ import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { mastersGroup } from '../object/user-info.js';
+import { mastersGroup } from '../apimachinery/user-info.js';
 import { makeFolder } from '../../store/index.js';
 import type { Granted, KeyPair, Subject, Validity } from './certificates.js';
 

@@ -1,22 +1,22 @@
 // SubjectAccessReview, and its forms for oneself and for one namespace: may this user do that? What is wrong with the question is told
 // at once; its selectors are passed on to whoever looks at them.
-import type { Attributes } from '../access/authorizer.js';
-import type { Selection } from '../access/selection.js';
-import { child, children, isSet, text, texts } from '../kinds/rules/fields.js';
+import type { Attributes } from '../auth/authorization/authorizer.js';
+import type { Selection } from '../auth/authorization/request-selectors.js';
+import { child, children, isSet, text, texts } from '../kinds/validation/field-accessors.js';
 import {
   invalid,
   invalidObject,
   required,
   tooMany,
   type FieldError,
-} from '../object/field-error.js';
-import { parseFieldSelector } from '../object/field-selector.js';
-import { ownValue } from '../object/json.js';
-import { isJsonObject, type JsonObject } from '../object/kube-object.js';
-import { parseRequirements, type LabelOperator } from '../object/selector-parser.js';
-import { validateRequirement } from '../object/selectors.js';
-import { askerOf, type UserInfo } from '../object/user-info.js';
-import type { RestCall } from './rest-call.js';
+} from '../apimachinery/validation/field-error.js';
+import { parseFieldSelector } from '../apimachinery/selectors/field-selector.js';
+import { ownValue } from '../apimachinery/json/json.js';
+import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
+import { parseRequirements, type LabelOperator } from '../apimachinery/selectors/label-selector-parser.js';
+import { validateRequirement } from '../apimachinery/selectors/label-selector.js';
+import { askerOf, type UserInfo } from '../apimachinery/user-info.js';
+import type { RestCall } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
 
 const group = 'authorization.k8s.io';

@@ -1,10 +1,10 @@
 // DeleteOptions, from the body if there is one, else from the query, as upstream reads them.
-import { badRequest } from '../object/api-error.js';
-import { invalid, invalidObject, notSupported, type FieldError } from '../object/field-error.js';
-import { isJsonObject, type Json, type JsonObject } from '../object/kube-object.js';
+import { badRequest } from '../apimachinery/api-error.js';
+import { invalid, invalidObject, notSupported, type FieldError } from '../apimachinery/validation/field-error.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { dryRunErrors, readBoolean, readInteger } from './query-options.js';
 import { decodeCall } from './read-body.js';
-import type { RestCall } from './rest-call.js';
+import type { RestCall } from './rest-request.js';
 
 export type Propagation = 'Foreground' | 'Background' | 'Orphan';
 

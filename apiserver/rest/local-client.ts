@@ -1,10 +1,10 @@
 // The local client: a RestCall made of values, through authorization and the same verbs as every request. Its promises
-// are told in object/local-client.ts. Read next: rest-handler.ts.
-import { demand } from '../access/authorizer.js';
-import { nameSelected, selectionOf } from '../access/selection.js';
-import { ApiError, badRequest } from '../object/api-error.js';
-import { JsonSyntaxError, toJson } from '../object/json.js';
-import { apiVersionOf, type Json } from '../object/kube-object.js';
+// are told in apiserver/apimachinery/local-client-types.ts. Read next: rest-handler.ts.
+import { demand } from '../auth/authorization/authorizer.js';
+import { nameSelected, selectionOf } from '../auth/authorization/request-selectors.js';
+import { ApiError, badRequest } from '../apimachinery/api-error.js';
+import { JsonSyntaxError, toJson } from '../apimachinery/json/json.js';
+import { apiVersionOf, type Json } from '../apimachinery/kube-object.js';
 import type {
   ApplyOptions,
   CallOptions,
@@ -25,16 +25,16 @@ import type {
   WatchEvent,
   WatchOptions,
   WriteOptions,
-} from '../object/local-client.js';
-import type { UserInfo } from '../object/user-info.js';
+} from '../apimachinery/local-client-types.js';
+import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Resource, Verb } from '../kinds/resource.js';
-import { largeBytes, laterTurn } from '../storage/later-turn.js';
-import { Slices } from '../storage/slices.js';
-import type { Turn } from '../storage/write-queues.js';
-import { changedObject } from './changed-object.js';
-import { targetIn, targetOf, type Target } from './local-target.js';
+import { largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
+import { Slices } from '../../runtime/scheduler/work-budget.js';
+import type { Turn } from '../storage/key-locks.js';
+import { changedObject } from './change-callback.js';
+import { targetIn, targetOf, type Target } from './local-client-target.js';
 import { follow, objectOf } from './local-watch.js';
-import type { ReplyEntry, RestCall, RestReply } from './rest-call.js';
+import type { ReplyEntry, RestCall, RestReply } from './rest-request.js';
 import { placeOf, type RestDeps } from './rest-deps.js';
 import { RestHandler } from './rest-handler.js';
 import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';

@@ -1,8 +1,8 @@
 // A watch as a loop: some of the events are kept until the loop asks for them, the rest waits in the history.
 import { setMaxListeners } from 'node:events';
-import { ApiError, type Status } from '../object/api-error.js';
-import { parseOwnJson } from '../object/json.js';
-import type { Stored, WatchEvent } from '../object/local-client.js';
+import { ApiError, type Status } from '../apimachinery/api-error.js';
+import { parseOwnJson } from '../apimachinery/json/json.js';
+import type { Stored, WatchEvent } from '../apimachinery/local-client-types.js';
 import type { Stop, WatchFrameEvent, WatchSink } from '../storage/cache/watch-cache-types.js';
 
 const decoder = new TextDecoder();

@@ -1,9 +1,9 @@
 // managedFields of writes that are not apply: who changed what, by the kind's schema. `status` is not the main
 // endpoint's to set, so nobody becomes its owner there.
-import type { KubeObject } from '../object/kube-object.js';
-import type { Steps } from '../object/steps.js';
-import { recordUpdate, type UpdateInput } from '../patch/fields/apply.js';
-import { typeOf } from '../types/compile-type.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import type { Steps } from '../apimachinery/incremental.js';
+import { recordUpdate, type UpdateInput } from '../patch/managed-fields/apply.js';
+import { typeOf } from '../schema/compile-type.js';
 import type { WriteCall } from './rest-deps.js';
 import { fieldsNoStatusOwns } from './status-fields.js';
 

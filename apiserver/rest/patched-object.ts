@@ -1,10 +1,10 @@
 // What a patch has made, read as an object. What is wrong with it is the patch's fault: 422 on the field `patch`, as upstream has it.
-import { ApiError } from '../object/api-error.js';
-import { invalid, invalidObject } from '../object/field-error.js';
-import { stringifyJson } from '../object/json.js';
-import type { Json, JsonObject, KubeObject } from '../object/kube-object.js';
-import { shownOf } from '../object/redacted.js';
-import { goValue } from '../patch/fields/go-text.js';
+import { ApiError } from '../apimachinery/api-error.js';
+import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
+import type { Json, JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import { shownOf } from '../apimachinery/redacted.js';
+import { goValue } from '../patch/managed-fields/go-format.js';
 
 /** A strategic merge is told of by its patch, the others by what they have made. */
 export interface Patched {

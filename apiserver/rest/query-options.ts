@@ -1,7 +1,7 @@
 // Query parameters of every verb, read and checked once: what upstream's ListOptions, CreateOptions,
 // UpdateOptions, PatchOptions and their validation do. A bad value is 400 (cannot be read) or 422 (not allowed).
-import { badRequest, type ApiError } from '../object/api-error.js';
-import type { JsonObject } from '../object/kube-object.js';
+import { badRequest, type ApiError } from '../apimachinery/api-error.js';
+import type { JsonObject } from '../apimachinery/kube-object.js';
 import {
   forbiddenField,
   invalid,
@@ -10,7 +10,7 @@ import {
   required,
   tooLong,
   type FieldError,
-} from '../object/field-error.js';
+} from '../apimachinery/validation/field-error.js';
 
 export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 

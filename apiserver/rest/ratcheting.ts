@@ -1,9 +1,9 @@
 // Ratcheting: which violations of an updated object count. Those of a built-in kind that were there before and that Kubernetes lets stay
-// do not (kinds/ratchets.ts), nor does what this endpoint cannot change. Custom resources: custom/.
-import { violationsMax, type FieldError } from '../object/field-error.js';
-import { equalJson } from '../object/json.js';
-import { isJsonObject, type Json, type KubeObject } from '../object/kube-object.js';
-import { leaving, ratchetsOf, type Ratchet } from '../kinds/ratchets.js';
+// do not (apiserver/kinds/validation/ratcheting.ts), nor does what this endpoint cannot change. Custom resources: custom/.
+import { violationsMax, type FieldError } from '../apimachinery/validation/field-error.js';
+import { equalJson } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json, type KubeObject } from '../apimachinery/kube-object.js';
+import { leaving, ratchetsOf, type Ratchet } from '../kinds/validation/ratcheting.js';
 import type { WriteCall } from './rest-deps.js';
 
 /** Finds all violations of an object: only the old one of an update that violates something is looked at. */

@@ -1,23 +1,23 @@
 // From a request's body to an object of the expected kind that agrees with the URL: decoded, typed, unknown
 // fields dealt with, defaulted. Every disagreement is a 400 in upstream's words.
-import { badRequest } from '../object/api-error.js';
-import { cloneJson, type WholeFloat } from '../object/json.js';
+import { badRequest } from '../apimachinery/api-error.js';
+import { cloneJson, type WholeFloat } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
   type GroupVersionKind,
   type JsonObject,
   type KubeObject,
-} from '../object/kube-object.js';
-import type { Steps } from '../object/steps.js';
+} from '../apimachinery/kube-object.js';
+import type { Steps } from '../apimachinery/incremental.js';
 import type { Resource } from '../kinds/resource.js';
-import { decodeBody, objectIn, type Decoded } from '../types/decode.js';
-import { readObject, readObjectInSteps, type ReadOptions } from '../types/read-object.js';
-import { readLongYaml } from './long-yaml.js';
+import { decodeBody, objectIn, type Decoded } from '../schema/decode.js';
+import { readObject, readObjectInSteps, type ReadOptions } from '../schema/read-object.js';
+import { readLongYaml } from './yaml-worker-client.js';
 import type { FieldValidation } from './query-options.js';
 import type { RestDeps } from './rest-deps.js';
-import { sizeOf, type RestCall } from './rest-call.js';
-import { refuseUnstorable, refuseUnstorableText } from './storable.js';
-import { Turns } from './turns.js';
+import { sizeOf, type RestCall } from './rest-request.js';
+import { refuseUnstorable, refuseUnstorableText } from './size-limits.js';
+import { Turns } from './write-yielder.js';
 
 /** What a body must be: the resource's own kind or a subresource's (Scale, Binding, ...). */
 export interface BodyKind {

@@ -1,31 +1,31 @@
 // What the verbs work with, and one write as they see it. Built once by the composition root; nothing in rest/
 // keeps state of its own.
 import type { AdmissionChain } from '../admission/chain.js';
-import type { TokenReview } from '../access/authenticator.js';
-import { ledgerOf, quotaLine } from '../admission/quota/ledger.js';
-import type { Authorizer, RuleResolver } from '../access/authorizer.js';
-import type { AccountTokens } from '../access/service-accounts/account-tokens.js';
-import { formatTime } from '../object/time.js';
-import { askerOf, type UserInfo } from '../object/user-info.js';
-import type { Catalog } from '../kinds/catalog.js';
-import { apiVersionOf, type KubeObject } from '../object/kube-object.js';
+import type { TokenReview } from '../auth/authentication/authenticator.js';
+import { ledgerOf, quotaLine } from '../admission/plugins/resource-quota/usage-tracker.js';
+import type { Authorizer, RuleResolver } from '../auth/authorization/authorizer.js';
+import type { AccountTokens } from '../auth/authentication/service-account/token-authenticator.js';
+import { formatTime } from '../apimachinery/time.js';
+import { askerOf, type UserInfo } from '../apimachinery/user-info.js';
+import type { Catalog } from '../kinds/resource-registry.js';
+import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
 import type { AllocationContext, Converter, Resource, StrategyContext } from '../kinds/resource.js';
-import { portPrefix } from '../kinds/service/allocation.js';
+import { portPrefix } from '../kinds/core/service/allocation.js';
 import { portsInBitmap, updateBitmap } from '../storage/node-port-bitmap.js';
-import type { TypeRegistry } from '../types/openapi.js';
-import { encodeObject } from '../types/protobuf-encode.js';
-import type { Validator } from '../types/validator.js';
+import type { TypeRegistry } from '../schema/type-registry.js';
+import { encodeObject } from '../schema/protobuf/encode.js';
+import type { Validator } from '../schema/validator.js';
 import type { KeyLayout } from '../storage/keys.js';
 import type { Conversion } from '../storage/conversion.js';
-import type { Guard } from '../storage/guarded-write.js';
+import type { Guard } from '../storage/preconditions.js';
 import type { ObjectPlace, ObjectStore } from '../storage/object-store.js';
-import { guarded } from '../storage/store-failure.js';
-import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache.js';
+import { guarded } from '../storage/store-errors.js';
+import type { WatchCache, WatchCaches } from '../storage/cache/watch-cache-manager.js';
 import { prefixEnd, type Clock, type KeyValueStore } from '../../store/index.js';
-import type { ConvertByWebhook } from '../webhooks/conversion-review.js';
+import type { ConvertByWebhook } from '../webhook-client/conversion-review.js';
 import type { WriteParameters } from './query-options.js';
-import { sizeOf, type RestCall, type RestReply } from './rest-call.js';
-import { Turns } from './turns.js';
+import { sizeOf, type RestCall, type RestReply } from './rest-request.js';
+import { Turns } from './write-yielder.js';
 
 export interface RestDeps {
   readonly store: KeyValueStore;

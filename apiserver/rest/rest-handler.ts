@@ -1,16 +1,16 @@
 // RestHandler: a verb on a resource or subresource -> the function that does it. Nothing else happens here.
-import { methodNotSupported, noSuchResource } from '../object/api-error.js';
+import { methodNotSupported, noSuchResource } from '../apimachinery/api-error.js';
 import type { Resource, Verb } from '../kinds/resource.js';
-import { toApiError } from '../storage/store-failure.js';
-import { answerConverted } from './converted.js';
-import { Redefined } from './definition-guard.js';
+import { toApiError } from '../storage/store-errors.js';
+import { answerConverted } from './conversion/convert-reads.js';
+import { Redefined } from './crd-precondition.js';
 import { create } from './verbs/create.js';
 import { removeCollection } from './verbs/delete-collection.js';
 import { remove } from './verbs/delete.js';
 import { get } from './verbs/get.js';
 import { list } from './verbs/list.js';
 import { patch } from './verbs/patch.js';
-import { callWith, type Rest, type RestCall, type RestReply } from './rest-call.js';
+import { callWith, type Rest, type RestCall, type RestReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
 import { review } from './reviews.js';
 import { handleSubresource } from './subresources/subresources.js';

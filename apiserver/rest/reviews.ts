@@ -1,23 +1,23 @@
 // Virtual resources: a POST is a question, its answer is the same object with a status, and nothing is stored.
-import { badRequest, methodNotSupported, notFound } from '../object/api-error.js';
-import { stringifyJson } from '../object/json.js';
+import { badRequest, methodNotSupported, notFound } from '../apimachinery/api-error.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../object/kube-object.js';
-import type { PolicyRule } from '../access/authorizer.js';
-import { largeBytes, laterTurn } from '../storage/later-turn.js';
-import { formatTime } from '../object/time.js';
-import { askerOf, type UserInfo } from '../object/user-info.js';
-import { typeOf } from '../types/compile-type.js';
-import { fillZeros } from '../types/zero-values.js';
+} from '../apimachinery/kube-object.js';
+import type { PolicyRule } from '../auth/authorization/authorizer.js';
+import { largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
+import { formatTime } from '../apimachinery/time.js';
+import { askerOf, type UserInfo } from '../apimachinery/user-info.js';
+import { typeOf } from '../schema/compile-type.js';
+import { fillZeros } from '../schema/zero-values.js';
 import { reviewAccess } from './access-reviews.js';
 import { writeParameters } from './query-options.js';
 import { wipeMetadata } from './verbs/create.js';
 import { ownKind, readBody, settleNamespace } from './read-body.js';
-import type { RestCall, RestReply } from './rest-call.js';
+import type { RestCall, RestReply } from './rest-request.js';
 import { cacheOf, type RestDeps } from './rest-deps.js';
 import { bindByBody } from './subresources/binding.js';
 

@@ -1,5 +1,5 @@
 // What /status of a built-in kind neither writes nor owns: whoever applies a whole object there takes its spec from nobody.
-import { ownValue } from '../object/json.js';
+import { ownValue } from '../apimachinery/json/json.js';
 
 export const metadataFields = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const;
 type MetadataField = (typeof metadataFields)[number];

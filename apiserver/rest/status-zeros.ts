@@ -1,6 +1,6 @@
-import type { KubeObject } from '../object/kube-object.js';
-import { typeOf } from '../types/compile-type.js';
-import { fillZeros } from '../types/zero-values.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import { typeOf } from '../schema/compile-type.js';
+import { fillZeros } from '../schema/zero-values.js';
 import type { WriteCall } from './rest-deps.js';
 
 /** Decoding adds the zero values, but a strategy may then reset the status or add to it. */

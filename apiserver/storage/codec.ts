@@ -6,13 +6,13 @@ import {
   type JsonObject,
   type KubeObject,
   type ObjectMeta,
-} from '../object/kube-object.js';
-import { parseOwnJson, stringifyJson } from '../object/json.js';
-import { JsonGaps, type InsteadOfCopies } from '../object/json-gaps.js';
-import { metadataSpans } from '../object/metadata-span.js';
-import { sharedText } from '../object/shared-json.js';
+} from '../apimachinery/kube-object.js';
+import { parseOwnJson, stringifyJson } from '../apimachinery/json/json.js';
+import { JsonGaps, type InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
+import { metadataSpans } from '../apimachinery/json/metadata-offsets.js';
+import { sharedText } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
-import { asReadNow, unreadable } from './value-notes.js';
+import { asReadNow, unreadable } from './decryption-state.js';
 
 /** What a served kind's objects look like in the store and on the wire. */
 export interface ObjectForm {
@@ -156,7 +156,7 @@ export class Codec {
     bytes.set(head, 0);
     bytes.write(version, head.length, 'latin1');
     bytes.set(value.subarray(head.length), head.length + version.length);
-    // The newline that an answer ends with stands ready behind them (http/answers/json-body.ts).
+    // The newline that an answer ends with stands ready behind them (apiserver/http/response/json-body.ts).
     bytes[length] = newline;
     return bytes.subarray(0, length);
   }

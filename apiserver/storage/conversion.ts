@@ -1,5 +1,5 @@
 // An object whose version is converted by others on its way to the store and back (storage/object-store.ts).
-import type { KubeObject } from '../object/kube-object.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Codec } from './codec.js';
 
 export interface Conversion {

@@ -2,8 +2,8 @@
 // cache learns of it. When the cache loses its place (the store's watch broke, the kind's row was replaced), what it held is
 // compared with what there is now, so that nothing is missed, deletions included. It gives up only with its signal.
 import type { StoredEntry } from './cache/entry.js';
-import type { KnownEntries, WatchCache } from './cache/kind-cache.js';
-import { Slices } from './slices.js';
+import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
+import { Slices } from '../../runtime/scheduler/work-budget.js';
 import { pause, type Clock } from '../../store/index.js';
 
 /** What has become of an object since it was last told; at least one of the two is there. */

@@ -1,6 +1,6 @@
 // Keys: where an object lies in the store. Two layouts: frontdesk's own (`/registry/<plural>/<namespace>/<name>`)
 // and a real cluster's, which departs from it for a few kinds. The row carries both paths.
-import { ApiError } from '../object/api-error.js';
+import { ApiError } from '../apimachinery/api-error.js';
 
 export type StorageLayout = 'frontdesk' | 'kubernetes';
 

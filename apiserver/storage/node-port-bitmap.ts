@@ -1,11 +1,11 @@
 // kube-apiserver records allocated node ports in one bitmap, while frontdesk has a key per port.
 // Where a store has that bitmap, frontdesk reads it and updates it in the Service's transaction, so
 // that the two servers never allocate the same port.
-import { internalError } from '../object/api-error.js';
-import { stringifyJson } from '../object/json.js';
+import { internalError } from '../apimachinery/api-error.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
 import type { KeyValueStore } from '../../store/index.js';
-import { unchanged, type Guard } from './guarded-write.js';
-import { guarded } from './store-failure.js';
+import { unchanged, type Guard } from './preconditions.js';
+import { guarded } from './store-errors.js';
 import { decodeKey, encodeKey } from './store-keys.js';
 import { protobufToJson } from './stored-protobuf.js';
 

@@ -1,10 +1,10 @@
 // ObjectStore: writes objects under optimistic concurrency. The caller gives a function of the current object;
-// a lost race comes back with the newer one and the function runs again (in turn: write-queues.ts). What else must hold, or be written, goes
-// into the object's own transaction: guarded-write.ts. So do claims (an IP, a port): two objects never hold one.
-import { alreadyExists, tooManyRequests } from '../object/api-error.js';
-import type { KubeObject } from '../object/kube-object.js';
-import { isFromLongAnswer } from '../object/long-answers.js';
-import type { Timeline } from './timeline.js';
+// a lost race comes back with the newer one and the function runs again (in turn: key-locks.ts). What else must hold, or be written, goes
+// into the object's own transaction: preconditions.ts. So do claims (an IP, a port): two objects never hold one.
+import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import { isFromLongAnswer } from '../apimachinery/json/large-value-marker.js';
+import type { Timeline } from './revision-timeline.js';
 import type { Codec } from './codec.js';
 import {
   claiming,
@@ -14,24 +14,24 @@ import {
   type GuardedWrite,
   type HeldClaim,
   type Loss,
-} from './guarded-write.js';
+} from './preconditions.js';
 import type { Conversion } from './conversion.js';
-import type { WrittenStore } from './followed-store.js';
-import { largeBytes, laterTurn, shareTurn } from './later-turn.js';
-import { guarded, toApiError } from './store-failure.js';
+import type { WrittenStore } from './traced-store.js';
+import { largeBytes, laterTurn, shareTurn } from '../../runtime/scheduler/yield.js';
+import { guarded, toApiError } from './store-errors.js';
 import { encodeKey } from './store-keys.js';
-import { isDated, namingKey } from './value-notes.js';
-import { Turn, WriteQueues } from './write-queues.js';
+import { isDated, namingKey } from './decryption-state.js';
+import { Turn, WriteQueues } from './key-locks.js';
 import {
   withoutWriting,
   written,
   type Outcome,
   type StoredObject,
   type Written,
-} from './written.js';
+} from './write-result.js';
 import { doneFor, StoreError, type KeyValue, type Txn, type TxnResult } from '../../store/index.js';
 
-export type { Outcome, StoredObject, Written } from './written.js';
+export type { Outcome, StoredObject, Written } from './write-result.js';
 
 /** What an object is, as far as writing it goes. */
 export interface ObjectPlace {

@@ -1,9 +1,9 @@
 // kube-apiserver stores built-in kinds as `k8s\0` followed by protobuf. frontdesk reads such values
 // and writes JSON, which kube-apiserver also reads.
-import { stringifyJson } from '../object/json.js';
-import { isJsonObject, type JsonObject } from '../object/kube-object.js';
-import { ProtobufDecoder } from '../types/protobuf.js';
-import { messageNameOf, protobufMagic } from '../types/protobuf-table.js';
+import { stringifyJson } from '../apimachinery/json/json.js';
+import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
+import { ProtobufDecoder } from '../schema/protobuf/decode.js';
+import { messageNameOf, protobufMagic } from '../schema/protobuf/descriptors.js';
 
 /**
  * Beta versions whose messages have the field numbers of the stable version, with the kinds for

@@ -9,7 +9,7 @@ import {
   type Stored,
 } from '../index.js';
 import { noticeSideBySide, type Framework } from './framework.js';
-import { until, untilGone } from './until.js';
+import { until, untilGone } from './wait-for.js';
 
 export interface TestClusterOptions extends ClusterOptions {
   /** Unless false, each test finds the cluster as it was when it had started. */

@@ -16,7 +16,7 @@ import {
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import { detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
 import { BatchSpanProcessor, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace';
-import { Journeys, type Journey } from '../console/journeys.js';
+import { Journeys, type Journey } from '../console/request-spans.js';
 import { Recorder, type Recorded } from '../console/recorder.js';
 import { routeOf } from './route.js';
 import type { TracingConfig } from './tracing-config.js';

@@ -7,8 +7,8 @@ import {
   struct,
   versionsOfConfig,
   type ConfigKind,
-} from '../object/config-file.js';
-import { decodeText } from '../object/text-encoding.js';
+} from '../apimachinery/config-file.js';
+import { decodeText } from '../apimachinery/text-encoding.js';
 
 export interface TracingConfig {
   /** A plaintext gRPC target: `host:port` or `unix:///path`. */

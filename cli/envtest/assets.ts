@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 import { chmod, readFile, realpath, rename, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseArguments, UsageError } from '../../apiserver/flags/flag-table.js';
-import { shellWord } from '../../apiserver/object/shell-word.js';
+import { parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
+import { shellWord } from '../../apiserver/apimachinery/shell-quote.js';
 import { makeFolder } from '../../store/index.js';
-import { commands } from '../commands.js';
-import { describeCommand } from '../help.js';
-import { packageVersion } from '../version.js';
+import { commands } from '../command-table.js';
+import { describeCommand } from '../commands/help.js';
+import { packageVersion } from '../commands/version.js';
 import { findKubectl } from './kubectl.js';
 import { startNode } from './start-node.js';
 

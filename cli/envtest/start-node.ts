@@ -3,7 +3,7 @@
 // keeps them by their names (Debian, Ubuntu, Alpine), OpenSSL is told to look there for the one it needs.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord } from '../../apiserver/object/shell-word.js';
+import { shellWord } from '../../apiserver/apimachinery/shell-quote.js';
 
 const systemFolder = '/etc/ssl/certs';
 

@@ -1,11 +1,11 @@
 // How etcd reads its flags: `-name` or `--name`, ETCD_NAME in the environment, or all of them from a YAML file, which then
 // counts alone. Everything ends up as words `--name=text` for one parser.
 import { readFileSync } from 'node:fs';
-import { UsageError, variableOf } from '../../apiserver/flags/flag-table.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apiserver/object/kube-object.js';
-import { decodeText } from '../../apiserver/object/text-encoding.js';
-import { parseYamlDocument } from '../../apiserver/object/yaml.js';
-import { currentName } from './other-flags.js';
+import { UsageError, variableOf } from '../../apiserver/flags/parser/parse.js';
+import { isJsonObject, type Json, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
+import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
+import { parseYamlDocument } from '../../apiserver/apimachinery/yaml/yaml.js';
+import { currentName } from './unsupported-flags.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,5 +1,5 @@
 // A cluster's life as etcd logs it; where etcd has no such line, in plain words.
-import { clusterWords } from '../../apiserver/cluster/cluster-lines.js';
+import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
 import type { ClusterEvent, ClusterIdentity, MemberInfo } from '../../store/index.js';
 import type { LogFields } from './log.js';
 import type { LogLevel } from './settings.js';

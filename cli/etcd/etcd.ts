@@ -1,12 +1,12 @@
 // frontdesk etcd: the store alone, in etcd's clothes: its flags, its readiness line, its exit codes. A script named `etcd`
 // that runs `frontdesk etcd "$@"` passes for etcd with harnesses that start one.
 import { join } from 'node:path';
-import { UsageError } from '../../apiserver/flags/flag-table.js';
+import { UsageError } from '../../apiserver/flags/parser/parse.js';
 import { memberOptions } from '../../apiserver/flags/member-options.js';
-import { isSecure } from '../../apiserver/flags/url-values.js';
-import { tlsMaterial } from '../../apiserver/cluster/serving/etcd-listener.js';
-import { readListenerTls } from '../../apiserver/cluster/trust/listener-tls.js';
-import { openTransport } from '../../apiserver/cluster/store/peer-transport.js';
+import { isSecure } from '../../apiserver/flags/parser/url-parsers.js';
+import { tlsMaterial } from '../../apiserver/server/serving/etcd-listener.js';
+import { readListenerTls } from '../../apiserver/server/certs/listener-tls.js';
+import { openTransport } from '../../apiserver/server/storage-backend/peer-transport.js';
 import {
   openMember,
   startEtcdApi,
@@ -14,9 +14,9 @@ import {
   watchTurns,
   type Member,
 } from '../../store/index.js';
-import { describeFailure } from '../failure.js';
-import { endOnSurprise, stopInTime, untilTold } from '../signals.js';
-import { tellStartOver } from '../start-over.js';
+import { describeFailure } from '../output/error-message.js';
+import { endOnSurprise, stopInTime, untilTold } from '../process/signals.js';
+import { tellStartOver } from '../process/startup-complete.js';
 import { clusterLogLine } from './cluster-log.js';
 import { EtcdLog } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';

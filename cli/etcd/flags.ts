@@ -1,6 +1,6 @@
 // The flags of `frontdesk etcd` that do something, with etcd's defaults. The store's rows are the ones that `serve` has
-// (apiserver/flags/store-flags.ts). Read next: other-flags.ts (the rest of etcd 3.6's), settings.ts (what becomes of them).
-import type { FlagTable } from '../../apiserver/flags/flag-table.js';
+// (apiserver/flags/store-flags.ts). Read next: unsupported-flags.ts (the rest of etcd 3.6's), settings.ts (what becomes of them).
+import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
 import {
   boolean,
   durationIn,
@@ -8,9 +8,9 @@ import {
   list,
   nonEmpty,
   oneOf,
-} from '../../apiserver/flags/flag-values.js';
+} from '../../apiserver/flags/parser/value-parsers.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/store-flags.js';
-import { bindUrls, someBindUrls } from '../../apiserver/flags/url-values.js';
+import { bindUrls, someBindUrls } from '../../apiserver/flags/parser/url-parsers.js';
 import { tlsFlags } from './tls-flags.js';
 
 const hourMs = 3_600_000;

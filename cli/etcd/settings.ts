@@ -5,7 +5,7 @@ import {
   UsageError,
   variableOf,
   type FlagValues,
-} from '../../apiserver/flags/flag-table.js';
+} from '../../apiserver/flags/parser/parse.js';
 import { checkTls, memberConfig, type MemberConfig } from '../../apiserver/flags/member-config.js';
 import {
   envPrefix,
@@ -16,7 +16,7 @@ import {
   type Environment,
 } from './arguments.js';
 import { usedFlags } from './flags.js';
-import { isWithoutEffect, otherFlags } from './other-flags.js';
+import { isWithoutEffect, otherFlags } from './unsupported-flags.js';
 import { withTlsLimits } from './tls-flags.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal';

@@ -6,8 +6,8 @@ import {
   UsageError,
   type FlagTable,
   type FlagValues,
-} from '../../apiserver/flags/flag-table.js';
-import { list, oneOf } from '../../apiserver/flags/flag-values.js';
+} from '../../apiserver/flags/parser/parse.js';
+import { list, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
 import type { MemberConfig, TlsLimits } from '../../apiserver/flags/member-config.js';
 
 const fileRow = (help: string) => ({

@@ -1,6 +1,6 @@
 // `frontdesk etcd --version`, in etcd's form: harnesses and installers look for `etcd Version: N.N.N`.
 import { etcdVersion } from '../../store/index.js';
-import { packageVersion } from '../version.js';
+import { packageVersion } from '../commands/version.js';
 
 export const versionText = (): string =>
   [

@@ -1,5 +1,5 @@
 // The flags of `frontdesk kube-apiserver`: kube-apiserver's, and no others. What the server itself knows of them are the rows that
-// `serve` has; other-flags.ts has the rest.
+// `serve` has; unsupported-flags.ts has the rest.
 import {
   configOfProcess,
   flags,
@@ -12,10 +12,10 @@ import {
   valuesOf,
   type Flag,
   type FlagTable,
-} from '../../apiserver/flags/flag-table.js';
+} from '../../apiserver/flags/parser/parse.js';
 import { processFlags } from '../../apiserver/flags/process-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/store-flags.js';
-import { otherFlags } from './other-flags.js';
+import { otherFlags } from './unsupported-flags.js';
 
 /** kube-apiserver has no store, no folder and no page; and no flag of its own that says where webhooks are. */
 const ownNames = new Set([

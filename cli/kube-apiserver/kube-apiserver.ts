@@ -2,8 +2,8 @@
 // its own. A script named `kube-apiserver` that runs `frontdesk kube-apiserver "$@"` passes for it with harnesses that start one
 // (cli/envtest writes such scripts).
 import { UsageError } from '../../apiserver/flags/config.js';
-import { fillCertDir } from '../../apiserver/cluster/trust/cert-dir.js';
-import { kubernetesVersion } from '../../apiserver/http/version.js';
+import { fillCertDir } from '../../apiserver/server/certs/cert-dir.js';
+import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
 import { readConfig } from './flags.js';
 
 export async function kubeApiserver(argv: readonly string[]): Promise<number> {
@@ -15,7 +15,7 @@ export async function kubeApiserver(argv: readonly string[]): Promise<number> {
   try {
     const config = readConfig(argv);
     // A mistake in the flags is told before the server is loaded.
-    const { run } = await import('../serve.js');
+    const { run } = await import('../commands/serve.js');
     await fillCertDir(config);
     return await run(config);
   } catch (error) {

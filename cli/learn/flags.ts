@@ -1,6 +1,6 @@
 // What `frontdesk learn` can be told.
-import type { FlagTable } from '../../apiserver/flags/flag-table.js';
-import { integerIn, nonEmpty, oneOf } from '../../apiserver/flags/flag-values.js';
+import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
+import { integerIn, nonEmpty, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
 
 export const learnFlags = {
   members: {

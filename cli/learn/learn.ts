@@ -1,20 +1,20 @@
 // frontdesk learn: a cluster to look into: its members as processes, each with a real log, and the page that shows what they do.
-// Ctrl-C ends all of it, and leaves nothing behind unless it was told to. Read next: member-process.ts, front.ts.
+// Ctrl-C ends all of it, and leaves nothing behind unless it was told to. Read next: member-process.ts, tcp-proxy.ts.
 import { rmSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../apiserver/console/console-server.js';
 import { UsageError } from '../../apiserver/flags/config.js';
-import { must, parseArguments } from '../../apiserver/flags/flag-table.js';
+import { must, parseArguments } from '../../apiserver/flags/parser/parse.js';
 import { connectEtcd, makeFolder, systemClock, type KeyValueStore } from '../../store/index.js';
-import { stopInTime, untilTold } from '../signals.js';
+import { stopInTime, untilTold } from '../process/signals.js';
 import { learnFlags } from './flags.js';
-import { linksOf, processesOf } from './for-page.js';
+import { linksOf, processesOf } from './console-adapter.js';
 import { freePorts } from './free-ports.js';
-import { Front } from './front.js';
+import { Front } from './tcp-proxy.js';
 import { MemberProcess, type MemberPlaces } from './member-process.js';
-import { giveOrders, tellWhereThePageIs } from './order.js';
+import { giveOrders, tellWhereThePageIs } from './control-commands.js';
 
 const connectMaxMs = 60_000;
 const historyCheckMs = 10_000;

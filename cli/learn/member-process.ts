@@ -1,10 +1,10 @@
 // One member of the cluster that is shown: a server in a process of its own, which can be killed, paused and started again. It tells
-// what happens inside through its channel (cli/parent-channel.ts).
+// what happens inside through its channel (cli/process/ipc.ts).
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { MemberLink, MemberOrder } from '../../apiserver/console/link.js';
-import type { Fact } from '../../apiserver/console/story.js';
-import type { FromMember, ToMember } from '../parent-channel.js';
+import type { MemberLink, MemberOrder } from '../../apiserver/console/member-link.js';
+import type { Fact } from '../../apiserver/console/events.js';
+import type { FromMember, ToMember } from '../process/ipc.js';
 
 export type MemberState = Extract<Fact, { type: 'state' }>['state'];
 

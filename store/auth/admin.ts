@@ -1,9 +1,9 @@
 // Implements AuthAdmin on one member. Changes go through the Raft log, and reads are linearizable
 // reads of the local state. Passwords are hashed and verified here, so they never reach the log.
 import { StoreError } from '../errors.js';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import type { Revision } from '../kv.js';
-import type { AuthAdmin, Caller, KeyPermission } from '../node.js';
+import type { AuthAdmin, Caller, KeyPermission } from '../member-api.js';
 import type { AuthStore } from './auth-store.js';
 import type { AuthChange, AuthCommand, AuthResult } from './command.js';
 import { callerOfJwt, signToken } from './jwt-tokens.js';

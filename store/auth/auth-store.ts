@@ -3,14 +3,14 @@
 // or lease operation requires.
 import { StoreError } from '../errors.js';
 import type { KeyRange } from '../kv.js';
-import type { Caller, KeyPermission } from '../node.js';
-import type { Tables } from '../state/tables/tables.js';
-import type { WriteBuffer } from '../state/tables/write-buffer.js';
-import { changeAccounts, type AccountChange } from './account-changes.js';
-import { Accounts, hasRootRole, rootName } from './accounts.js';
+import type { Caller, KeyPermission } from '../member-api.js';
+import type { Tables } from '../backend/backend.js';
+import type { WriteBuffer } from '../backend/write-buffer.js';
+import { changeAccounts, type AccountChange } from './apply-auth-change.js';
+import { Accounts, hasRootRole, rootName } from './users-and-roles.js';
 import type { AuthChange, AuthResult } from './command.js';
 import { isAllowed, mergePermissions, type Access, type MergedPermissions } from './permissions.js';
-import type { UserRow } from './rows.js';
+import type { UserRow } from './codec.js';
 import type { SimpleTokens } from './simple-tokens.js';
 
 /** The permission that etcd reports for the root role, regardless of what is stored. */

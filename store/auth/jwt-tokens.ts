@@ -2,9 +2,9 @@
 // time) and `exp`. They need no shared state and survive a restart. After any change to users or
 // roles, using one fails with 'auth-old-revision'.
 import { jwtVerify, SignJWT } from 'jose';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
-import type { Caller } from '../node.js';
+import type { Caller } from '../member-api.js';
 import type { JwtOption } from './token-option.js';
 
 /** @throws StoreError 'auth-failed' if no signing key is configured. */

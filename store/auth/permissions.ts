@@ -1,8 +1,8 @@
 // Merges the permissions of a user's roles into sorted read and write ranges. The ranges neither
 // overlap nor touch, so a request is allowed exactly when a single range contains all of it.
 import type { KeyRange } from '../kv.js';
-import type { KeyPermission } from '../node.js';
-import { compareText, textRange, type TextRange } from '../state/tables/sorted-map.js';
+import type { KeyPermission } from '../member-api.js';
+import { compareText, textRange, type TextRange } from '../backend/sorted-map.js';
 
 export type Access = 'read' | 'write';
 

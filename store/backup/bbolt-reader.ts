@@ -1,7 +1,7 @@
 // Reads an untrusted bbolt file in key order. Every offset and length is bounds-checked, no page is
 // visited twice, and keys that are out of order are an error. Memory use is one page per tree level
 // plus one bit per page of the file.
-import type { TableRow } from '../state/tables/tables.js';
+import type { TableRow } from '../backend/backend.js';
 import {
   bucketFlag,
   bucketHeaderBytes,
@@ -17,7 +17,7 @@ import {
   type PageHeader,
 } from './bbolt-format.js';
 import type { ByteSource } from './byte-source.js';
-import { BackupDamaged } from './damage.js';
+import { BackupDamaged } from './errors.js';
 
 export interface BboltFile {
   readonly meta: Meta;

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
-import type { TableRow } from '../state/tables/tables.js';
+import type { TableRow } from '../backend/backend.js';
 import {
   bucketFlag,
   bucketHeaderBytes,

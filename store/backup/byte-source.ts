@@ -1,6 +1,6 @@
 // Random access to a file or an in-memory buffer.
 import fs from 'node:fs';
-import { BackupDamaged } from './damage.js';
+import { BackupDamaged } from './errors.js';
 
 export interface ByteSource {
   /** Used in error messages. */

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers';
 import { headOf, type ByteSource } from './byte-source.js';
-import { BackupDamaged, BackupRefused } from './damage.js';
+import { BackupDamaged, BackupRefused } from './errors.js';
 
 export const digestBytes = 32;
 const pageBytesMin = 512;

@@ -3,20 +3,20 @@
 // looks like a newly bootstrapped member: the state at index 1 holds the data and the membership,
 // and the log starts after it.
 import { join } from 'node:path';
-import type { MemberInfo } from '../node.js';
+import type { MemberInfo } from '../member-api.js';
 import { clusterIdOf, memberIdOf } from '../consensus/identity.js';
-import { openLmdbTables } from '../state/tables/lmdb-tables.js';
-import { nodeDisk } from '../consensus/log/disk.js';
-import { RaftLog } from '../consensus/log/raft-log.js';
-import type { LogIdentity } from '../consensus/log/record.js';
+import { openLmdbTables } from '../backend/lmdb-backend.js';
+import { nodeDisk } from '../consensus/wal/disk.js';
+import { RaftLog } from '../consensus/wal/wal.js';
+import type { LogIdentity } from '../consensus/wal/record.js';
 import type { HardState } from '../consensus/raft/message.js';
 import { openBbolt } from './bbolt-reader.js';
 import { openFile } from './byte-source.js';
-import { BackupRefused } from './damage.js';
+import { BackupRefused } from './errors.js';
 import { bodyOf, checkDigest } from './digest.js';
-import { fillTables, type Filled, type FillOptions } from './fill-tables.js';
-import { membershipOf } from './member-rows.js';
-import { makeWholeFolder } from './new-folder.js';
+import { fillTables, type Filled, type FillOptions } from './import-buckets.js';
+import { membershipOf } from './members-bucket.js';
+import { makeWholeFolder } from './atomic-directory.js';
 
 export interface RestoreOptions {
   readonly file: string;

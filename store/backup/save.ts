@@ -4,10 +4,10 @@
 import { createHash } from 'node:crypto';
 import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { NodeSnapshot } from '../node.js';
-import { syncPath } from '../sync-path.js';
+import type { NodeSnapshot } from '../member-api.js';
+import { syncPath } from '../../runtime/sync-path.js';
 import { openFile } from './byte-source.js';
-import { BackupDamaged } from './damage.js';
+import { BackupDamaged } from './errors.js';
 import { checkDigest } from './digest.js';
 
 export interface Saved {

@@ -3,9 +3,9 @@
 // a restart, the schedule continues from the newest file in the directory.
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '../clock.js';
-import { makeFolder } from '../data-folder.js';
-import type { NodeSnapshot } from '../node.js';
+import type { Clock } from '../../runtime/clock.js';
+import { makeFolder } from '../data-dir.js';
+import type { NodeSnapshot } from '../member-api.js';
 import { partSuffix, saveSnapshot } from './save.js';
 
 export interface SnapshotSchedule {

@@ -1,16 +1,16 @@
 // Computes the statistics that `snapshot status` prints, in the same way as etcdutl.
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
-import { crc32c } from '../state/tables/crc32c.js';
-import { keyText } from '../state/tables/sorted-map.js';
-import type { TableRow } from '../state/tables/tables.js';
-import { parseRowKey } from '../state/revision.js';
-import { decodeKeyValue } from '../state/row-codec.js';
+import { crc32c } from '../backend/crc32c.js';
+import { keyText } from '../backend/sorted-map.js';
+import type { TableRow } from '../backend/backend.js';
+import { parseRowKey } from '../state/mvcc/revision.js';
+import { decodeKeyValue } from '../state/codec.js';
 import { openBbolt, type BboltFile } from './bbolt-reader.js';
 import { openFile } from './byte-source.js';
-import { BackupDamaged } from './damage.js';
+import { BackupDamaged } from './errors.js';
 import { bodyOf } from './digest.js';
-import { metaKey } from './meta-rows.js';
+import { metaKey } from './meta-bucket.js';
 
 export interface BackupStatus {
   /** CRC-32C over the names, keys and values of all buckets. */

@@ -2,20 +2,20 @@
 // snapshots. The backend already uses etcd's schema, so this only adds the entries that etcd alone
 // reads: the ConfState and the storage version.
 import { Buffer } from 'node:buffer';
-import { decodeRole, decodeUser } from '../auth/rows.js';
-import type { NodeSnapshot } from '../node.js';
-import { isShortenedKey, storedKey } from '../state/tables/stored-key.js';
+import { decodeRole, decodeUser } from '../auth/codec.js';
+import type { NodeSnapshot } from '../member-api.js';
+import { isShortenedKey, storedKey } from '../backend/stored-key.js';
 import {
   tableNames,
   type TableName,
   type TableRow,
   type TablesView,
-} from '../state/tables/tables.js';
+} from '../backend/backend.js';
 import { encodeFile, planFile, type BucketRows, type FilePlan } from './bbolt-writer.js';
 import { keyBytesMax } from './bbolt-format.js';
 import { confStateRow } from '../consensus/conf-state.js';
-import { membershipOf, readMemberRow } from './member-rows.js';
-import { metaKey, revisionOf, storageVersion } from './meta-rows.js';
+import { membershipOf, readMemberRow } from './members-bucket.js';
+import { metaKey, revisionOf, storageVersion } from './meta-bucket.js';
 
 /**
  * Takes ownership of `view` and closes it when the stream ends, is canceled or fails. The backup

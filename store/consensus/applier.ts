@@ -6,11 +6,11 @@
 // wait for it, while the Raft core keeps running.
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../state/state-machine.js';
-import type { Defer, Steps } from '../state/steps.js';
+import type { Defer, Steps } from '../state/incremental.js';
 import { decodeConfChange } from './raft/membership.js';
 import type { Entry, Membership } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
-import type { TableWrite } from '../state/tables/tables.js';
+import type { TableWrite } from '../backend/backend.js';
 import type { Tracer } from '../trace.js';
 import type { ConfChanges } from './conf-changes.js';
 import { confStateRow } from './conf-state.js';

@@ -11,7 +11,7 @@
 // pending proposal.
 import { Buffer } from 'node:buffer';
 import { NewerCommand, type Command } from '../state/command.js';
-import { packr } from './packr.js';
+import { packr } from './msgpack.js';
 
 export interface BatchId {
   readonly nonce: number;

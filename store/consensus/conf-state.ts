@@ -2,7 +2,7 @@
 // to read our backups. The JSON is built by hand because JSON.stringify cannot write 64-bit IDs.
 import { Buffer } from 'node:buffer';
 import type { MemberId, Membership } from './raft/message.js';
-import type { TableWrite } from '../state/tables/tables.js';
+import type { TableWrite } from '../backend/backend.js';
 
 const list = (ids: readonly MemberId[]): string => `[${ids.map((id) => id.toString()).join(',')}]`;
 

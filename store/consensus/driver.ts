@@ -2,11 +2,11 @@
 // send, save (one write + one fdatasync), report saved, send what depends on it. Committed entries
 // are applied while the disk works. Everything that arrives in one turn of the event loop goes in one round.
 import assert from 'node:assert/strict';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { noMember, type MemberId, type Ready } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
-import { explainFatal } from './broken.js';
-import type { Insides } from './insides.js';
+import { explainFatal } from './fatal-errors.js';
+import type { Insides } from './replica-components.js';
 import type { Arrival } from './snapshot/receiver.js';
 
 export interface DriverOptions {

@@ -1,5 +1,5 @@
 // Who leads, as this member sees it, and from when on it may itself act as the leader.
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import { noMember, type MemberId } from './raft/message.js';
 import type { Raft } from './raft/raft.js';

@@ -1,18 +1,18 @@
 // Opens a replica: reads the log, finds the tables that belong to it, and starts the Raft core from both.
 import { StateMachine } from '../state/state-machine.js';
 import { readApplied } from '../state/state.js';
-import { counterBytes } from '../state/tables/counter.js';
-import type { Tables } from '../state/tables/tables.js';
-import { indexKey, termKey } from '../state/tables/write-buffer.js';
+import { counterBytes } from '../backend/counter.js';
+import type { Tables } from '../backend/backend.js';
+import { indexKey, termKey } from '../backend/write-buffer.js';
 import { confStateRow } from './conf-state.js';
 import { raftLimits } from './limits.js';
-import { RaftLog } from './log/raft-log.js';
-import type { ReplicaOptions, ReplicaParts, ReplicaStart } from './parts.js';
+import { RaftLog } from './wal/wal.js';
+import type { ReplicaOptions, ReplicaParts, ReplicaStart } from './replica-deps.js';
 import type { SnapshotMark } from './raft/message.js';
 import { Raft } from './raft/raft.js';
 import { Replica } from './replica.js';
 import { openTables } from './snapshot/receiver.js';
-import { stayAlone } from './stay-alone.js';
+import { stayAlone } from './force-new-cluster.js';
 
 const foundingMark = { index: 1, term: 1 } as const;
 

@@ -1,6 +1,6 @@
 // What one member asks another outside of Raft, nearly always the leader: plain data, carried whole by the transport.
 // A refusal travels as its StoreError code, so the asker throws what the asked one threw.
-import type { MemberInfo } from '../node.js';
+import type { MemberInfo } from '../member-api.js';
 
 export type PeerRequest =
   /** Answer: 'lease' with the seconds granted anew. Error: 'lease-not-found'. */

@@ -3,10 +3,10 @@
 // A command stays in the queue until a leader is known. Once its batch may be in somebody's log it is sent again only when it
 // is certain that it is lost: a batch is taken in one term or not at all, and terms only grow along the log, so whoever has
 // applied an entry of a later term and not met the batch never will. Else its caller hears after the deadline that nobody knows.
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import { doneFor } from '../kv.js';
-import type { Obstacles } from '../obstacles.js';
+import type { Obstacles } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 import type { Command, CommandResult } from '../state/state-machine.js';
 import { decodeBatchId, decodeCommands, encodeBatch, encodeCommand } from './command.js';

@@ -1,20 +1,20 @@
 // Replica: one member's share of the cluster: log, tables, state machine, Raft and the transport, joined. This is the whole
 // surface of consensus/ for those who run a member (store/member) and for the simulation; every source of time, chance, disk
-// and network comes in through ReplicaParts (parts.ts). How it is opened: open-replica.ts. Inside: driver.ts (the loop),
-// leadership.ts, proposals.ts, reads.ts, outbox.ts, and snapshot/receiver.ts, which says how a crash during a snapshot is
+// and network comes in through ReplicaParts (replica-deps.ts). How it is opened: open-replica.ts. Inside: driver.ts (the loop),
+// leadership.ts, proposals.ts, linearizable-reads.ts, outbox.ts, and snapshot/receiver.ts, which says how a crash during a snapshot is
 // survived.
 import { StoreError } from '../errors.js';
-import type { MemberInfo } from '../node.js';
+import type { MemberInfo } from '../member-api.js';
 import type { Command, CommandResult } from '../state/command.js';
 import { hasStarted } from '../state/members.js';
 import type { StateMachine } from '../state/state-machine.js';
-import { dataLost } from './broken.js';
+import { dataLost } from './fatal-errors.js';
 import { Driver } from './driver.js';
-import { hastenFirstElection } from './early-election.js';
-import { joinInsides, type Insides, type OpenedState } from './insides.js';
+import { hastenFirstElection } from './initial-tick-advance.js';
+import { joinInsides, type Insides, type OpenedState } from './replica-components.js';
 import { timeoutMsOf } from './limits.js';
-import type { LogIdentity } from './log/record.js';
-import type { AnswerPeer, ReplicaOptions, ReplicaParts } from './parts.js';
+import type { LogIdentity } from './wal/record.js';
+import type { AnswerPeer, ReplicaOptions, ReplicaParts } from './replica-deps.js';
 import type { ConfChange, MemberId, Membership, Role } from './raft/message.js';
 import type { MemberProgress } from './raft/raft.js';
 import type { ForwardOutcome, TransportHandlers } from './transport.js';

@@ -2,7 +2,7 @@
 // Promises: what arrives was sent, whole and unchanged, by the member it names; nothing else. Raft messages and snapshots
 // may be lost, doubled, late or out of order. A forwarded batch and a question reach the other side at most once.
 import type { MemberId, Message } from './raft/message.js';
-import type { LogIdentity } from './log/record.js';
+import type { LogIdentity } from './wal/record.js';
 import type { PeerReply, PeerRequest } from './peer-request.js';
 
 export type SnapshotMessage = Message & { readonly type: 'snapshot' };

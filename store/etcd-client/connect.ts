@@ -1,8 +1,8 @@
 // connectEtcd: the client of a real etcd. Read next: etcd-store.ts.
-import { systemClock, type Clock } from '../clock.js';
+import { systemClock, type Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { KeyValueStore } from '../kv.js';
-import { Caller } from './caller.js';
+import { Caller } from './retrying-client.js';
 import { Endpoint, type EtcdClientTls } from './endpoint.js';
 import { Endpoints } from './endpoints.js';
 import { EtcdStore } from './etcd-store.js';

@@ -2,8 +2,8 @@
 // unreachable endpoint fails at once, so that the caller can try another.
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import { Client, connectivityState, credentials, type ChannelCredentials } from '@grpc/grpc-js';
-import type { Clock } from '../clock.js';
-import { clientTlsOptions, serverNameOf } from '../tls-options.js';
+import type { Clock } from '../../runtime/clock.js';
+import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 
 /** All values are PEM. */
 export interface EtcdClientTls {
@@ -42,7 +42,7 @@ export class Endpoint {
       // Ranges of a whole registry come in one message.
       'grpc.max_receive_message_length': -1,
       'grpc.max_send_message_length': -1,
-      // Whether to repeat a call is decided in caller.ts.
+      // Whether to repeat a call is decided in retrying-client.ts.
       'grpc.enable_retries': 0,
       'grpc.service_config_disable_resolution': 1,
       'grpc.use_local_subchannel_pool': 1,

@@ -1,6 +1,6 @@
 // A KeyValueStore over an etcd cluster (3.4 to 3.6) or another server with its API. Endpoint choice
-// and retries are in caller.ts, and watch resumption is in watches.ts.
-import type { Clock } from '../clock.js';
+// and retries are in retrying-client.ts, and watch resumption is in watches.ts.
+import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type {
   GrantedLease,
@@ -16,11 +16,11 @@ import type {
   WatchBatch,
   WatchQuery,
 } from '../kv.js';
-import { methodType } from '../etcd/codec.js';
-import type { HeaderOnly, StatusResponse } from '../etcd/messages.js';
-import { rangeResult, revisionOf, txnResult } from './answers.js';
-import type { Answer } from './ask.js';
-import type { Caller } from './caller.js';
+import { methodType } from '../etcd-server/codec.js';
+import type { HeaderOnly, StatusResponse } from '../etcd-server/messages.js';
+import { rangeResult, revisionOf, txnResult } from './responses.js';
+import type { Answer } from './unary-call.js';
+import type { Caller } from './retrying-client.js';
 import { CompactRevision } from './compact-revision.js';
 import type { Endpoint } from './endpoint.js';
 import { isReadOnly, rangeRequest, txnRequest } from './requests.js';

@@ -8,10 +8,10 @@
 import { setMaxListeners } from 'node:events';
 import { StoreError } from '../errors.js';
 import type { KeyRange, Revision, WatchBatch, WatchEvent, WatchQuery } from '../kv.js';
-import { enums, type Event, type WatchCreateRequest } from '../etcd/messages.js';
-import { watchEvent } from './answers.js';
+import { enums, type Event, type WatchCreateRequest } from '../etcd-server/messages.js';
+import { watchEvent } from './responses.js';
 import { BatchQueue } from './batch-queue.js';
-import { codeOfText } from './failure.js';
+import { codeOfText } from './error-mapping.js';
 import { rangeEndOf } from './requests.js';
 import { RevisionSplitter } from './revision-splitter.js';
 

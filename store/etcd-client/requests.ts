@@ -1,7 +1,7 @@
 // KeyValueStore's questions as etcd's messages.
-import { enums } from '../etcd/messages.js';
+import { enums } from '../etcd-server/messages.js';
 import { StoreError } from '../errors.js';
-import type * as wire from '../etcd/messages.js';
+import type * as wire from '../etcd-server/messages.js';
 import type { Compare, DeleteOp, KeyRange, Op, PutOp, RangeQuery, Txn } from '../kv.js';
 
 const resultNumbers = {

@@ -1,13 +1,13 @@
 // A snapshot of one etcd server as it streams it: the database, then the SHA-256 of it. From one server, the first that
 // is given: two members' files need not be alike byte for byte.
 import { Metadata } from '@grpc/grpc-js';
-import { systemClock } from '../clock.js';
+import { systemClock } from '../../runtime/clock.js';
 import { UnreachedError } from '../errors.js';
-import { methodType } from '../etcd/codec.js';
+import { methodType } from '../etcd-server/codec.js';
 import type { EtcdClientOptions } from './connect.js';
 import { Endpoint } from './endpoint.js';
 import { Endpoints } from './endpoints.js';
-import { failureOf, type CallStatus } from './failure.js';
+import { failureOf, type CallStatus } from './error-mapping.js';
 import { Token } from './token.js';
 
 const method = methodType('etcdserverpb.Maintenance/Snapshot');

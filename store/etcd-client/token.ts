@@ -1,9 +1,9 @@
 // Token: what a user name and password are exchanged for. Got on first use, shared by all calls, got anew when an etcd
 // no longer knows it (they expire, and a restart forgets them).
 import { Metadata } from '@grpc/grpc-js';
-import type { Clock } from '../clock.js';
-import { methodType } from '../etcd/codec.js';
-import { ask } from './ask.js';
+import type { Clock } from '../../runtime/clock.js';
+import { methodType } from '../etcd-server/codec.js';
+import { ask } from './unary-call.js';
 import type { Endpoints } from './endpoints.js';
 
 export interface EtcdUser {

@@ -3,12 +3,12 @@
 import { status, type ClientDuplexStream } from '@grpc/grpc-js';
 import type { StoreErrorCode } from '../errors.js';
 import type { Revision } from '../kv.js';
-import { methodType } from '../etcd/codec.js';
-import type { WatchRequest, WatchResponse } from '../etcd/messages.js';
-import { revisionOf } from './answers.js';
-import type { Caller } from './caller.js';
+import { methodType } from '../etcd-server/codec.js';
+import type { WatchRequest, WatchResponse } from '../etcd-server/messages.js';
+import { revisionOf } from './responses.js';
+import type { Caller } from './retrying-client.js';
 import type { Endpoint } from './endpoint.js';
-import { codeOfText, failureOf, type CallStatus, type Failure } from './failure.js';
+import { codeOfText, failureOf, type CallStatus, type Failure } from './error-mapping.js';
 import type { RemoteWatch } from './remote-watch.js';
 import { answersProgress } from './server-version.js';
 

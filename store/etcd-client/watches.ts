@@ -1,9 +1,9 @@
 // All watches of a client and the streams that carry them. When a stream fails, its watches resume
 // on a new one, at another endpoint if necessary. A watch ends only when its consumer stops, its
 // permission is denied, or its history is lost to a compaction or a restore.
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
-import { methodType } from '../etcd/codec.js';
+import { methodType } from '../etcd-server/codec.js';
 import {
   prefixEnd,
   unbounded,
@@ -12,9 +12,9 @@ import {
   type WatchBatch,
   type WatchQuery,
 } from '../kv.js';
-import { revisionOf } from './answers.js';
-import type { Caller } from './caller.js';
-import type { Failure } from './failure.js';
+import { revisionOf } from './responses.js';
+import type { Caller } from './retrying-client.js';
+import type { Failure } from './error-mapping.js';
 import { RemoteWatch, type WatchOwner } from './remote-watch.js';
 import { isTokenRefused, WatchStream, type StreamOwner } from './watch-stream.js';
 

@@ -5,9 +5,9 @@ import fs from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { BackupRefused } from '../backup/damage.js';
-import { openLmdbTables } from '../state/tables/lmdb-tables.js';
-import type { Tables } from '../state/tables/tables.js';
+import { BackupRefused } from '../backup/errors.js';
+import { openLmdbTables } from '../backend/lmdb-backend.js';
+import type { Tables } from '../backend/backend.js';
 
 /**
  * The copy is removed when the process exits, and at once where open files can be removed.

@@ -4,16 +4,16 @@
 import { join } from 'node:path';
 import type { Buffer } from 'node:buffer';
 import type { HardState } from '../consensus/raft/message.js';
-import type { MemberInfo } from '../node.js';
-import { readCounter } from '../state/tables/counter.js';
-import type { LogIdentity } from '../consensus/log/record.js';
+import type { MemberInfo } from '../member-api.js';
+import { readCounter } from '../backend/counter.js';
+import type { LogIdentity } from '../consensus/wal/record.js';
 import { openBbolt } from '../backup/bbolt-reader.js';
 import type { ByteSource } from '../backup/byte-source.js';
-import { BackupDamaged, BackupRefused } from '../backup/damage.js';
-import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-log.js';
+import { BackupDamaged, BackupRefused } from '../backup/errors.js';
+import { readEtcdLog, type EtcdEntry, type EtcdLog } from './etcd-wal.js';
 import { newestSnapMark } from './etcd-snap-file.js';
-import { readMember, readMemberRow } from '../backup/member-rows.js';
-import { metaKey } from '../backup/meta-rows.js';
+import { readMember, readMemberRow } from '../backup/members-bucket.js';
+import { metaKey } from '../backup/meta-bucket.js';
 import { fieldMap, fieldsOf, numberOf } from './proto-fields.js';
 
 export interface EtcdMember {

@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
-import { crc32c } from '../state/tables/crc32c.js';
+import { crc32c } from '../backend/crc32c.js';
 import type { Membership } from '../consensus/raft/message.js';
-import { BackupDamaged } from '../backup/damage.js';
+import { BackupDamaged } from '../backup/errors.js';
 import { fieldMap, fieldsOf, numberOf } from './proto-fields.js';
 
 export interface EtcdSnapMark {

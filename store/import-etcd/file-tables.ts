@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { ByteSource } from '../backup/byte-source.js';
-import { BackupRefused } from '../backup/damage.js';
+import { BackupRefused } from '../backup/errors.js';
 import {
   memoryTables,
   type TableName,
@@ -10,7 +10,7 @@ import {
   type Tables,
   type TablesView,
   type TableWrite,
-} from '../state/tables/tables.js';
+} from '../backend/backend.js';
 
 const offsetBytes = 6;
 const lengthBytes = 4;

@@ -4,9 +4,9 @@
 // forgotten its votes (etcd: "has already been bootstrapped").
 import { StoreError } from '../errors.js';
 import { hasStarted, memberRow } from '../state/members.js';
-import type { MemberInfo } from '../node.js';
+import type { MemberInfo } from '../member-api.js';
 import { clusterIdOf, memberIdOf } from '../consensus/identity.js';
-import type { ReplicaStart } from '../consensus/parts.js';
+import type { ReplicaStart } from '../consensus/replica-deps.js';
 import type { Transport } from '../consensus/transport.js';
 import type { MemberSettings } from './options.js';
 

@@ -1,5 +1,5 @@
 // What happens to a cluster, as one of its members sees it: for logs that people read.
-import type { MemberInfo } from '../node.js';
+import type { MemberInfo } from '../member-api.js';
 
 /** Who tells. */
 export interface ClusterIdentity {

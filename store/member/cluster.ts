@@ -1,8 +1,8 @@
 // Cluster: etcd's Cluster API on one member. Whichever member is asked, the leader decides (leader/membership-changes.ts).
-import type { Caller, ClusterAdmin, MemberInfo } from '../node.js';
+import type { Caller, ClusterAdmin, MemberInfo } from '../member-api.js';
 import type { PeerReply, PeerRequest } from '../consensus/peer-request.js';
 import { checkedPeerUrls } from './peer-urls.js';
-import { refuseAsLearner, type MemberParts } from './parts.js';
+import { refuseAsLearner, type MemberParts } from './member-deps.js';
 
 type MembersReply = PeerReply & { readonly type: 'members' };
 

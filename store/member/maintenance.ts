@@ -8,9 +8,9 @@ import type {
   NodeMaintenance,
   NodeSnapshot,
   NodeStatus,
-} from '../node.js';
-import type { AlarmRow } from '../state/row-codec.js';
-import { refuseAsLearner, type MemberParts } from './parts.js';
+} from '../member-api.js';
+import type { AlarmRow } from '../state/codec.js';
+import { refuseAsLearner, type MemberParts } from './member-deps.js';
 
 export class Maintenance implements NodeMaintenance {
   readonly #parts: MemberParts;

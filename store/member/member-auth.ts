@@ -3,8 +3,8 @@ import { randomInt } from 'node:crypto';
 import { MemberAuth } from '../auth/admin.js';
 import { bcryptCostDefault, checkBcryptCost } from '../auth/passwords.js';
 import { parseTokenOption } from '../auth/token-option.js';
-import type { AuthAdmin } from '../node.js';
-import type { SharedParts } from './parts.js';
+import type { AuthAdmin } from '../member-api.js';
+import type { SharedParts } from './member-deps.js';
 
 /** Throws Error that says which option is wrong, or what its files say. */
 export function openAuth(parts: SharedParts): AuthAdmin {

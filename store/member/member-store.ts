@@ -2,7 +2,7 @@
 // answered from the state here once it is known to hold every write acknowledged before (ReadIndex). What the caller may
 // is asked at apply, and for reads in the turn of the read, so that no change of roles comes between.
 import assert from 'node:assert/strict';
-import { checkLeaseRead, checkLeaseWrite, checkTxnAccess } from '../auth/access.js';
+import { checkLeaseRead, checkLeaseWrite, checkTxnAccess } from '../auth/permission-checks.js';
 import type {
   GrantedLease,
   KeyValue,
@@ -15,9 +15,9 @@ import type {
   TxnResult,
   WatchQuery,
 } from '../kv.js';
-import { checkRangeQuery, checkTxn, isReadOnly } from '../state/txn-check.js';
-import type { Caller, NodeStore, NodeWatch } from '../node.js';
-import { refuseAsLearner, type MemberParts } from './parts.js';
+import { checkRangeQuery, checkTxn, isReadOnly } from '../state/mvcc/txn-validation.js';
+import type { Caller, NodeStore, NodeWatch } from '../member-api.js';
+import { refuseAsLearner, type MemberParts } from './member-deps.js';
 
 export class MemberStore implements NodeStore {
   readonly #parts: MemberParts;

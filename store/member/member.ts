@@ -6,7 +6,7 @@ import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { startSnapshotSchedule, type ScheduledSnapshots } from '../backup/schedule.js';
 import { StoreError } from '../errors.js';
 import type { Revision } from '../kv.js';
-import type { MetricFamily } from '../metrics.js';
+import type { MetricFamily } from '../../runtime/metrics.js';
 import type {
   AuthAdmin,
   Caller,
@@ -17,18 +17,18 @@ import type {
   NodePulse,
   NodeStore,
   StoreNode,
-} from '../node.js';
+} from '../member-api.js';
 import type { ResetRow } from '../state/command.js';
 import { Cluster } from './cluster.js';
-import { unreachableOf, type ClusterLife } from './cluster-life.js';
-import { askLeader } from './leader/ask-leader.js';
+import { unreachableOf, type ClusterLife } from './cluster-monitor.js';
+import { askLeader } from './leader/forward-to-leader.js';
 import { Leader } from './leader/leader.js';
 import { Maintenance } from './maintenance.js';
 import { openAuth } from './member-auth.js';
 import { MemberStore } from './member-store.js';
 import { memberMetrics } from './metrics.js';
-import type { MemberParts, SharedParts } from './parts.js';
-import { publish } from './publication.js';
+import type { MemberParts, SharedParts } from './member-deps.js';
+import { publish } from './publish-attributes.js';
 
 export class Member implements StoreNode {
   readonly name: string;

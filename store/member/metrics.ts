@@ -1,6 +1,6 @@
 // What a member tells about itself, under etcd's names. What of etcd's it does not count: docs/etcd.md.
-import { metric, type MetricFamily } from '../metrics.js';
-import type { SharedParts } from './parts.js';
+import { metric, type MetricFamily } from '../../runtime/metrics.js';
+import type { SharedParts } from './member-deps.js';
 
 export function memberMetrics(parts: SharedParts): readonly MetricFamily[] {
   return [...serverMetrics(parts), ...dataMetrics(parts), ...parts.counts.families()];

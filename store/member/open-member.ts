@@ -4,16 +4,16 @@ import { setMaxListeners } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers';
-import { pause, systemClock, type Clock } from '../clock.js';
-import { nodeDisk } from '../consensus/log/disk.js';
-import { lmdbTablesHome } from '../consensus/lmdb-tables-home.js';
+import { pause, systemClock, type Clock } from '../../runtime/clock.js';
+import { nodeDisk } from '../consensus/wal/disk.js';
+import { lmdbTablesHome } from '../consensus/lmdb-backend-storage.js';
 import { openReplica } from '../consensus/open-replica.js';
-import type { ReplicaOptions, ReplicaParts, ReplicaStart } from '../consensus/parts.js';
-import { memoryTablesHome } from '../consensus/tables-home.js';
+import type { ReplicaOptions, ReplicaParts, ReplicaStart } from '../consensus/replica-deps.js';
+import { memoryTablesHome } from '../consensus/backend-storage.js';
 import { noTransport, type Transport } from '../consensus/transport.js';
-import { lockDataFolder } from '../data-folder.js';
+import { lockDataFolder } from '../data-dir.js';
 import { StoreError } from '../errors.js';
-import type { MemberInfo } from '../node.js';
+import type { MemberInfo } from '../member-api.js';
 import {
   foundCluster,
   joinCluster,
@@ -21,14 +21,14 @@ import {
   resume,
   type BootstrapPlan,
 } from './bootstrap.js';
-import { ClusterLife } from './cluster-life.js';
+import { ClusterLife } from './cluster-monitor.js';
 import type { ClusterEvent } from './cluster-events.js';
-import { MemberCounts } from './counts.js';
+import { MemberCounts } from './counters.js';
 import { Member } from './member.js';
 import { observedTransport } from './observed-transport.js';
-import { obstructedTransport } from './obstructed-transport.js';
+import { obstructedTransport } from './fault-injecting-transport.js';
 import { settingsOf, type MemberOptions, type MemberSettings } from './options.js';
-import { Writer } from './writer.js';
+import { Writer } from './proposer.js';
 
 /**
  * Errors: DataFolderError (not writable, in use), BootstrapError (flags that do not fit), LogCorruption, what the disk or
@@ -39,7 +39,7 @@ export async function openMember(options: MemberOptions): Promise<Member> {
   const unlock = dataDir === undefined ? () => undefined : await lockDataFolder(dataDir);
   try {
     if (dataDir !== undefined)
-      await (await import('../import-etcd/adopt.js')).adoptEtcdFolder(dataDir);
+      await (await import('../import-etcd/migrate-data-dir.js')).adoptEtcdFolder(dataDir);
     const member = await buildMember(settingsOf(options), unlock);
     const stop = (): void => {
       void member.close();

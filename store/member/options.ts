@@ -1,9 +1,9 @@
 // What a member may be told when it opens, and what it takes when it is not told. Names and defaults are etcd's.
 import type { SnapshotSchedule } from '../backup/schedule.js';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
 import type { Transport } from '../consensus/transport.js';
-import type { Obstacles } from '../obstacles.js';
+import type { Obstacles } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
 
@@ -27,7 +27,7 @@ export interface MemberOptions {
   readonly clusterToken?: string;
   /** etcd --force-new-cluster: removes all others from a cluster that lost its majority for good. Nothing without data. */
   readonly forceNewCluster?: boolean;
-  /** etcd --initial-election-tick-advance, default true: see consensus/early-election.ts. */
+  /** etcd --initial-election-tick-advance, default true: see store/consensus/initial-tick-advance.ts. */
   readonly hastensFirstElection?: boolean;
   /**
    * Default true: what is acknowledged is on the disk. False is etcd's --unsafe-no-fsync, for tests: the system writes when it

@@ -1,8 +1,8 @@
 // Alarms raised on members: kept in the tables, cleared only by a deactivation.
 import type { AlarmType } from '../kv.js';
-import { decodeAlarm, encodeAlarm, type AlarmRow } from './row-codec.js';
-import type { Tables } from './tables/tables.js';
-import type { WriteBuffer } from './tables/write-buffer.js';
+import { decodeAlarm, encodeAlarm, type AlarmRow } from './codec.js';
+import type { Tables } from '../backend/backend.js';
+import type { WriteBuffer } from '../backend/write-buffer.js';
 
 const noBytes = new Uint8Array(0);
 

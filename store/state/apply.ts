@@ -1,8 +1,8 @@
 // What each command of the log does to the state. Deterministic: a caller's mistake is an answer, the same on every member.
-// A command may take many turns (steps.ts); until its revision is sealed everybody reads the one before.
+// A command may take many turns (incremental.ts); until its revision is sealed everybody reads the one before.
 import { StoreError } from '../errors.js';
 import { isLeaseId, unbounded, type KeyValue, type Txn } from '../kv.js';
-import { checkCommandAccess } from './command-access.js';
+import { checkCommandAccess } from './command-permissions.js';
 import {
   NewerCommand,
   type Command,
@@ -10,18 +10,18 @@ import {
   type PlainResult,
   type ResetRow,
 } from './command.js';
-import type { KeyEntry } from './key-index.js';
-import type { Keyspace } from './keyspace.js';
-import { forLive } from './live-keys.js';
+import type { KeyEntry } from './mvcc/key-index.js';
+import type { Keyspace } from './mvcc/keyspace.js';
+import { forLive } from './mvcc/key-iterator.js';
 import { refusal } from './quota.js';
-import type { KeepsKeyValues } from './range.js';
-import type { RowEvent } from './recent-revisions.js';
+import type { KeepsKeyValues } from './mvcc/range.js';
+import type { RowEvent } from './mvcc/recent-revisions.js';
 import type { State } from './state.js';
-import { rowEffort, sortInSteps, spend, type Spent, type Steps } from './steps.js';
-import { compareText, keyBytes, keyText } from './tables/sorted-map.js';
-import { checkTxn } from './txn-check.js';
-import { txnSteps, type TxnContext } from './txn.js';
-import type { WatchHub } from './watch-hub.js';
+import { rowEffort, sortInSteps, spend, type Spent, type Steps } from './incremental.js';
+import { compareText, keyBytes, keyText } from '../backend/sorted-map.js';
+import { checkTxn } from './mvcc/txn-validation.js';
+import { txnSteps, type TxnContext } from './mvcc/txn.js';
+import type { WatchHub } from './watch/watch-hub.js';
 
 export interface ApplyParts {
   readonly state: State;

@@ -2,9 +2,9 @@
 // a caller's mistake is an 'error' result, the same on every member, never a throw.
 import type { AuthCommand, AuthResult } from '../auth/command.js';
 import type { StoreError } from '../errors.js';
-import type { Caller } from '../node.js';
+import type { Caller } from '../member-api.js';
 import type { MemberCommand } from './members.js';
-import type { AlarmRow } from './row-codec.js';
+import type { AlarmRow } from './codec.js';
 import type { AlarmType, Lease, Revision, Txn, TxnResult } from '../kv.js';
 
 /** The log holds what this program cannot carry out: leaving it out would make this member differ from the others. */

@@ -1,22 +1,22 @@
 // Leases and the keys attached to them. Grants, revokes and checkpoints come through the log and are alike on every
 // member; deadlines exist only on the primary (the leader), on the clock's monotonic scale, and never decide anything
 // here: expired() tells the primary which revokes to propose. Re-check leadership before proposing them.
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { Lease } from '../kv.js';
-import type { LeaseAttachments } from './keyspace.js';
-import { encodeLease, leaseRowKey } from './row-codec.js';
-import { spend, type Spent, type Steps } from './steps.js';
-import type { StoredLease } from './stored-keys.js';
-import { compareText } from './tables/sorted-map.js';
-import type { WriteBuffer } from './tables/write-buffer.js';
+import type { LeaseAttachments } from './mvcc/keyspace.js';
+import { encodeLease, leaseRowKey } from './codec.js';
+import { spend, type Spent, type Steps } from './incremental.js';
+import type { StoredLease } from './mvcc/index-restore.js';
+import { compareText } from '../backend/sorted-map.js';
+import type { WriteBuffer } from '../backend/write-buffer.js';
 
 export const leaseTtlSecondsMax = 9_000_000_000;
 /** Leases with more than this left are checkpointed, each time this much has passed. */
 export const leaseCheckpointMsDefault = 5 * 60_000;
 const checkpointsMax = 1_000;
 const expiredMax = 500;
-/** Of removing one (steps.ts). */
+/** Of removing one (incremental.ts). */
 const revokeEffort = 50;
 
 interface LeaseState {

@@ -1,6 +1,6 @@
 // LocalStore: a KeyValueStore over one state machine without a log in front of it. For tests and for reading a data
 // directory offline; the embedded member (store/member) is the durable one.
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type {
   GrantedLease,
@@ -17,7 +17,7 @@ import type {
 } from '../kv.js';
 import { costOf } from './quota.js';
 import type { Command, CommandResult, StateMachine } from './state-machine.js';
-import { checkTxn } from './txn-check.js';
+import { checkTxn } from './mvcc/txn-validation.js';
 
 const expiryTickMs = 500;
 const txnOpsMax = 128;

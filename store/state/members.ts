@@ -3,8 +3,8 @@
 // here: every change gives the rows that belong into the commit of its log entry.
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../errors.js';
-import type { Caller, MemberInfo } from '../node.js';
-import type { Tables, TableWrite } from './tables/tables.js';
+import type { Caller, MemberInfo } from '../member-api.js';
+import type { Tables, TableWrite } from '../backend/backend.js';
 
 /** What etcd's tools see as the version the whole cluster agrees on. */
 export const clusterVersion = '3.6.0';

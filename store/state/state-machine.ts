@@ -4,26 +4,26 @@
 // already in the tables are skipped. Read next: txn.ts, keyspace.ts, watch-hub.ts.
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers';
-import type { AccessParts } from '../auth/access.js';
+import type { AccessParts } from '../auth/permission-checks.js';
 import type { AuthStore } from '../auth/auth-store.js';
 import { StoreError } from '../errors.js';
 import type { AlarmType, WatchQuery } from '../kv.js';
 import { applyCommand } from './apply.js';
 import type { Command, CommandResult } from './command.js';
-import { hashTables } from './hash-tables.js';
+import { hashTables } from './hash-backend.js';
 import type { Leases } from './leases.js';
 import type { Members } from './members.js';
-import { ReadTurns } from './read-turns.js';
-import type { AlarmRow } from './row-codec.js';
+import { ReadTurns } from './mvcc/read-budget.js';
+import type { AlarmRow } from './codec.js';
 import { statusOf, type StateMachineStatus } from './status.js';
 import { loadState, turnEffortOf, type State, type StateOptions } from './state.js';
 import { StateReader } from './state-reader.js';
-import { finish, inTurns, type Steps } from './steps.js';
-import { readStoredKeys, type StoredKeys } from './stored-keys.js';
-import { wholeRows, wholeView } from './tables/long-commit.js';
-import type { Tables, TablesView, TableWrite } from './tables/tables.js';
-import { WatchHub } from './watch-hub.js';
-import { watcherLimitsDefault, type Watcher, type WatcherLimits } from './watcher.js';
+import { finish, inTurns, type Steps } from './incremental.js';
+import { readStoredKeys, type StoredKeys } from './mvcc/index-restore.js';
+import { wholeRows, wholeView } from '../backend/chunked-commit.js';
+import type { Tables, TablesView, TableWrite } from '../backend/backend.js';
+import { WatchHub } from './watch/watch-hub.js';
+import { watcherLimitsDefault, type Watcher, type WatcherLimits } from './watch/watcher.js';
 
 export type { Command, CommandResult } from './command.js';
 
@@ -80,7 +80,7 @@ export class StateMachine {
     return this.#state.auth;
   }
 
-  /** For the checks of auth/access.ts; make them in the turn of the read they are for. */
+  /** For the checks of store/auth/permission-checks.ts; make them in the turn of the read they are for. */
   get access(): AccessParts {
     return this.#state.access;
   }

@@ -1,20 +1,20 @@
 // Reads from the replicated state machine, as of the turn that they begin in. Short ones end there; long ones go on in slices, a
-// bounded effort a turn for all of them together (read-turns.ts), while entries are applied.
+// bounded effort a turn for all of them together (store/state/mvcc/read-budget.ts), while entries are applied.
 import type { KeyValue, RangeQuery, RangeResult, Txn, TxnResult } from '../kv.js';
 import { txnContextOf } from './apply.js';
-import { hashFlushed, type KeyHash } from './hash-kv.js';
+import { hashFlushed, type KeyHash } from './mvcc/hash-kv.js';
 import {
   checkRevision,
   rangeSteps,
   runRange,
   type RangeSummary,
   type TakeKeyValues,
-} from './range.js';
-import type { ReadTurns } from './read-turns.js';
+} from './mvcc/range.js';
+import type { ReadTurns } from './mvcc/read-budget.js';
 import type { State } from './state.js';
-import { inTurns, type Spent, type Steps } from './steps.js';
-import { checkRangeQuery } from './txn-check.js';
-import { txnSteps } from './txn.js';
+import { inTurns, type Spent, type Steps } from './incremental.js';
+import { checkRangeQuery } from './mvcc/txn-validation.js';
+import { txnSteps } from './mvcc/txn.js';
 
 export class StateReader {
   readonly #state: () => State;

@@ -1,40 +1,40 @@
 // What a state machine holds of one set of tables: made of them at the start, and anew when a snapshot from the leader has
-// taken their place. The keys are read before, in slices: stored-keys.ts.
-import type { AccessParts } from '../auth/access.js';
+// taken their place. The keys are read before, in slices: store/state/mvcc/index-restore.ts.
+import type { AccessParts } from '../auth/permission-checks.js';
 import { AuthStore } from '../auth/auth-store.js';
 import { SimpleTokens, simpleTokenTtlMsDefault } from '../auth/simple-tokens.js';
-import type { Clock } from '../clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import { Alarms } from './alarms.js';
 import {
   Compaction,
   compactionPaceDefault,
   readCompactionMarks,
   type CompactionPace,
-} from './compaction.js';
-import { hashFlushed } from './hash-kv.js';
-import { Keyspace } from './keyspace.js';
+} from './mvcc/compaction.js';
+import { hashFlushed } from './mvcc/hash-kv.js';
+import { Keyspace } from './mvcc/keyspace.js';
 import { leaseCheckpointMsDefault, Leases } from './leases.js';
 import { Members } from './members.js';
-import { recentLimitsDefault, type RecentLimits } from './recent-revisions.js';
-import { RunningReads } from './running-reads.js';
-import { turnEffortDefault, type Defer } from './steps.js';
-import type { StoredKeys } from './stored-keys.js';
-import { readCounter } from './tables/counter.js';
-import type { Tables, TablesView } from './tables/tables.js';
+import { recentLimitsDefault, type RecentLimits } from './mvcc/recent-revisions.js';
+import { RunningReads } from './mvcc/active-reads.js';
+import { turnEffortDefault, type Defer } from './incremental.js';
+import type { StoredKeys } from './mvcc/index-restore.js';
+import { readCounter } from '../backend/counter.js';
+import type { Tables, TablesView } from '../backend/backend.js';
 import {
   flushLimitsDefault,
   indexKey,
   termKey,
   WriteBuffer,
   type FlushLimits,
-} from './tables/write-buffer.js';
+} from '../backend/write-buffer.js';
 
 export interface StateOptions {
   readonly clock: Clock;
   readonly flush?: FlushLimits;
   readonly recent?: RecentLimits;
   readonly compaction?: CompactionPace;
-  /** What one slice of a long read or write may spend (steps.ts). */
+  /** What one slice of a long read or write may spend (incremental.ts). */
   readonly turnEffort?: number;
   /** When the next slice runs; default: setImmediate. */
   readonly defer?: Defer;

@@ -1,6 +1,6 @@
 // The condition of a state machine in figures.
 import type { StoreStatus } from '../kv.js';
-import type { AlarmRow } from './row-codec.js';
+import type { AlarmRow } from './codec.js';
 import type { State } from './state.js';
 
 export interface StateMachineStatus extends Omit<StoreStatus, 'hasLeader' | 'isLeader'> {

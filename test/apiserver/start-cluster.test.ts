@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { type Cluster, type LogLine } from '../../apiserver/index.js';
-import { systemClock } from '../../store/clock.js';
+import { systemClock } from '../../runtime/clock.js';
 import {
   configMap,
   credentialsOf,

@@ -3,9 +3,9 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { child } from '../../apiserver/kinds/rules/fields.js';
-import type { KubeObject } from '../../apiserver/object/kube-object.js';
-import { bodyOf, encodeObject } from '../../apiserver/types/protobuf-encode.js';
+import { child } from '../../apiserver/kinds/validation/field-accessors.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
 import { realCluster, writeSnapshot } from '../support/etcd-snapshot.js';
 import { openBackupProcess } from '../support/opened-backup.js';
 

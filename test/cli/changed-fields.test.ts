@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { changedFields } from '../../apiserver/object/changed-fields.js';
-import { describeFields } from '../../cli/inspect-watch.js';
+import { changedFields } from '../../apiserver/apimachinery/json/diff.js';
+import { describeFields } from '../../cli/commands/inspect-watch.js';
 
 const paths = (before: unknown, after: unknown): string[] =>
   changedFields(before, after, 100).map(({ path }) => path);

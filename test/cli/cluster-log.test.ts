@@ -1,6 +1,6 @@
 // One event, told by `serve` in plain words and by `etcd` as etcd logs it.
 import { describe, expect, it } from '@jest/globals';
-import { clusterWords } from '../../apiserver/cluster/cluster-lines.js';
+import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
 import { clusterLogLine } from '../../cli/etcd/cluster-log.js';
 import type { ClusterEvent, MemberInfo } from '../../store/index.js';
 

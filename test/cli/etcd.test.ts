@@ -10,7 +10,7 @@ import {
   createServerCertificate,
 } from '../../apiserver/pki/certificates.js';
 import { FlagError, readSettings } from '../../cli/etcd/settings.js';
-import { UsageError } from '../../apiserver/flags/flag-table.js';
+import { UsageError } from '../../apiserver/flags/parser/parse.js';
 import { etcdctl } from '../support/etcd-process.js';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { ended, Etcd, folder, place, quick } from './etcd-program.js';

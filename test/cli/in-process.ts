@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, jest } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../apiserver/index.js';
-import { apply } from '../../cli/apply.js';
-import { deleteObjects } from '../../cli/delete.js';
-import { describeFailure } from '../../cli/failure.js';
-import { get } from '../../cli/get.js';
+import { apply } from '../../cli/commands/apply.js';
+import { deleteObjects } from '../../cli/commands/delete.js';
+import { describeFailure } from '../../cli/output/error-message.js';
+import { get } from '../../cli/commands/get.js';
 
 const commands = { apply, delete: deleteObjects, get };
 

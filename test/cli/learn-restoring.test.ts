@@ -1,7 +1,7 @@
 // Two viewers with opposite wishes: one restores a backup, one mends members.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { OrderRefused } from '../../apiserver/console/orders.js';
-import { processesOf } from '../../cli/learn/for-page.js';
+import { OrderRefused } from '../../apiserver/console/control-commands.js';
+import { processesOf } from '../../cli/learn/console-adapter.js';
 import { startStore, type Store } from '../../store/start-store.js';
 
 let store: Store;

@@ -6,7 +6,7 @@ import { systemClock, type KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from '../support/in-memory-store.js';
 import { LocalStore } from '../../store/state/local-store.js';
 import { StateMachine } from '../../store/state/state-machine.js';
-import { openLmdbTables } from '../../store/state/tables/lmdb-tables.js';
+import { openLmdbTables } from '../../store/backend/lmdb-backend.js';
 import { keyValueStoreContract } from './key-value-store.js';
 import { ModelStore } from './model-store.js';
 

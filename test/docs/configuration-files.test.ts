@@ -3,9 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { parseConfiguration } from '../../apiserver/access/openid/configuration.js';
-import { rulesOf } from '../../apiserver/access/openid/rules.js';
-import { authorizersIn } from '../../apiserver/cluster/trust/authorization-configuration.js';
+import { parseConfiguration } from '../../apiserver/auth/authentication/oidc/configuration.js';
+import { rulesOf } from '../../apiserver/auth/authentication/oidc/config-validation.js';
+import { authorizersIn } from '../../apiserver/server/auth/authorization-configuration.js';
 import { startAccessWebhook } from '../support/access-webhook.js';
 import { blocksOf } from './pages.js';
 

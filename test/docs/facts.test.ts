@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { otherControllers } from '../../apiserver/controllers/controllers.js';
-import { builtInResources } from '../../apiserver/kinds/built-in.js';
-import { defaultSegmentBytes } from '../../store/consensus/log/raft-log.js';
+import { otherControllers } from '../../apiserver/controllers/registry.js';
+import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
+import { defaultSegmentBytes } from '../../store/consensus/wal/wal.js';
 import { kinds } from '../support/kinds.js';
 import { TestServer } from '../support/running-server.js';
 import { handwrittenPages, readPage, root } from './pages.js';

@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { optionRows } from '../../apiserver/flags/options.js';
+import { optionRows } from '../../apiserver/flags/library-options.js';
 import { flags } from '../../apiserver/flags/server-flags.js';
 import { blocksOf, handwrittenPages, readPage, root } from './pages.js';
 import { createProject } from './run-page.js';

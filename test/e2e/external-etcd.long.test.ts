@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { connectEtcd, StoreError } from '../../store/index.js';
 import { codeOf, deleteOp, put, range, write } from '../contracts/operations.js';
-import { runEtcd } from '../store/etcd/running-etcd.js';
+import { runEtcd } from '../store/etcd-server/running-etcd.js';
 import { ApiClient } from '../support/api-client.js';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { EtcdProcess, etcdctl, frontdeskEtcd } from '../support/etcd-process.js';

@@ -1,6 +1,6 @@
 // `kubectl apply` and `kubectl diff`: three-way merges, pruning, server-side apply and validation.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

@@ -1,6 +1,6 @@
 // The commands that change what is there: edit, patch, replace, label, annotate, scale, set, rollout, expose.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

@@ -1,6 +1,6 @@
 // Kinds that administrators work with: certificate requests, roles, priority classes, quotas and limits.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { documents } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

@@ -1,6 +1,6 @@
 // `kubectl create` with every generator, `kubectl run`, and what is said about objects that cannot be.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { configMap, documents, pod } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

@@ -1,6 +1,6 @@
 // kubectl on kinds that a CustomResourceDefinition adds: what it sends depends on the OpenAPI documents.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 
 const definition = `
 apiVersion: apiextensions.k8s.io/v1

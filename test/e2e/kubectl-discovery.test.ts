@@ -1,7 +1,7 @@
 // What kubectl learns about the server: kinds, versions, documentation, who one is, what one may, raw paths.
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { pod } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

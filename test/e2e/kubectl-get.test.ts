@@ -1,6 +1,6 @@
 // `kubectl get` in all its output forms, selectors, pages and watches; `kubectl events`.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk, type Shell } from './kubectl-desk.js';
+import { KubectlDesk, type Shell } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

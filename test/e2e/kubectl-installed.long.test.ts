@@ -1,6 +1,6 @@
 // The kubectl that happens to be installed (often an older one): a day's work in one walk.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

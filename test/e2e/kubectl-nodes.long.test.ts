@@ -1,7 +1,7 @@
 // Nodes, and pods as far as the API server alone takes them: taints, draining, binding, ephemeral containers,
 // and the doors behind which a kubelet would stand.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { documents, pod } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { runCommand } from '../support/server-process.js';
 import type { Output } from '../support/kubectl.js';
-import { KubectlDesk, type Shell } from './kubectl-desk.js';
+import { KubectlDesk, type Shell } from './kubectl-fixture.js';
 
 const definition = `
 apiVersion: apiextensions.k8s.io/v1

@@ -1,6 +1,6 @@
 // Quotas and limit ranges as kubectl shows them and meets them.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 
 let desk: KubectlDesk;
 beforeAll(async () => {

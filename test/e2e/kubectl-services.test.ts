@@ -1,6 +1,6 @@
 // Services as kubectl makes and changes them: cluster IPs, node ports, types, and what may not change.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 import { documents, service } from './kubectl-manifests.js';
 
 let desk: KubectlDesk;

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Answer, ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
-import { PatientServer } from '../support/patient-server.js';
+import { PatientServer } from '../support/fake-timer-server.js';
 
 const templates = '/api/v1/namespaces/default/podtemplates';
 const total = 40;

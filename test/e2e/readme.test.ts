@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { root } from '../docs/pages.js';
 import { pageTimeoutMs, runPage } from '../docs/run-page.js';
-import { KubectlDesk } from './kubectl-desk.js';
+import { KubectlDesk } from './kubectl-fixture.js';
 
 it('the README works as written', () => runPage('README.md'), pageTimeoutMs);
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { objectOf, textOf } from '../../apiserver/console/stored-value.js';
-import { bodyOf, encodeObject } from '../../apiserver/types/protobuf-encode.js';
+import { bodyOf, encodeObject } from '../../apiserver/schema/protobuf/encode.js';
 import { realCluster } from '../support/etcd-snapshot.js';
 import { clientOf, openBackupProcess } from '../support/opened-backup.js';
 import { runCommand, ServerProcess } from '../support/server-process.js';

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
-import { PatientServer } from '../support/patient-server.js';
+import { PatientServer } from '../support/fake-timer-server.js';
 import type { Seen, WatchStream } from '../support/watch-stream.js';
 
 let server: PatientServer;

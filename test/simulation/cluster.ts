@@ -1,6 +1,6 @@
 // The machines of a run and the ways to them: for clients, for watchers, and for whoever breaks things.
 import type { ConfChange, MemberId, Membership } from '../../store/consensus/raft/message.js';
-import type { ReplicaStart } from '../../store/consensus/parts.js';
+import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
 import type { Access } from './client.js';
 import { Machine } from './machine.js';
 import { foundingRows } from './members.js';

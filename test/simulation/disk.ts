@@ -1,7 +1,7 @@
 // A disk for the write-ahead log that fails as disks do. What is written is in the page cache: a process that dies
 // leaves it there, a power cut keeps any part of it, sector by sector. Changes of the folder that were not synced
 // survive up to some point. Every operation can be the one at which the power goes, the disk is full or a sync fails.
-import type { LogDisk, LogFile } from '../../store/consensus/log/disk.js';
+import type { LogDisk, LogFile } from '../../store/consensus/wal/disk.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 

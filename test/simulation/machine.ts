@@ -1,7 +1,7 @@
 // A machine of the cluster: its disk and tables, which outlive every process on it, and the process, if one runs. The
 // member in it is the production code, built on simulated parts.
 import type { MemberId } from '../../store/consensus/raft/message.js';
-import type { ReplicaStart } from '../../store/consensus/parts.js';
+import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
 import { SimulatedDisk } from './disk.js';
 import type { Network } from './network.js';
 import { openNode, type SimulatedNode } from './node.js';

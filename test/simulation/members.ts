@@ -1,8 +1,8 @@
 // The members of a simulated cluster as rows and changes of them; nobody uses their URLs.
 import { encodeMember, memberRow } from '../../store/state/members.js';
-import type { MemberInfo } from '../../store/node.js';
+import type { MemberInfo } from '../../store/member-api.js';
 import type { ConfChange, MemberId } from '../../store/consensus/raft/message.js';
-import type { TableWrite } from '../../store/state/tables/tables.js';
+import type { TableWrite } from '../../store/backend/backend.js';
 
 function infoOf(id: MemberId, isLearner: boolean): MemberInfo {
   const name = `m${String(id)}`;

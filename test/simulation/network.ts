@@ -11,7 +11,7 @@ import type {
 } from '../../store/consensus/transport.js';
 import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
 import { StoreError } from '../../store/errors.js';
-import { messageText } from '../raft/transcript-text.js';
+import { messageText } from '../store/consensus/raft/transcript-text.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 import { asError, type World } from './world.js';

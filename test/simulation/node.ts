@@ -4,13 +4,13 @@ import { StoreError } from '../../store/errors.js';
 import type { KeyValue, KeyValueStore } from '../../store/kv.js';
 import type { Command, CommandResult } from '../../store/state/command.js';
 import type { StateMachine } from '../../store/state/state-machine.js';
-import { isReadOnly } from '../../store/state/txn-check.js';
+import { isReadOnly } from '../../store/state/mvcc/txn-validation.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
-import type { ReplicaOptions, ReplicaParts, ReplicaStart } from '../../store/consensus/parts.js';
+import type { ReplicaOptions, ReplicaParts, ReplicaStart } from '../../store/consensus/replica-deps.js';
 import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
 import { openReplica } from '../../store/consensus/open-replica.js';
 import type { Replica } from '../../store/consensus/replica.js';
-import { LeaseKeeper } from '../../store/member/leader/leases.js';
+import { LeaseKeeper } from '../../store/member/leader/lease-expiry.js';
 
 export type ClientStore = Omit<KeyValueStore, 'status' | 'close'>;
 

@@ -1,7 +1,7 @@
 // One life of a member's process, and its clock. Everything that reaches the program from outside (timers, messages,
 // finished disk work) comes through `later`: a stopped process (SIGSTOP, a long garbage collection) gets it all when it
 // goes on, a dead one never.
-import type { Clock } from '../../store/clock.js';
+import type { Clock } from '../../runtime/clock.js';
 import type { World } from './world.js';
 
 export interface ClockFault {

@@ -1,5 +1,5 @@
 // Chance, drawn from a seed: the same seed, the same run.
-import { seededRandom } from '../raft/simulation.js';
+import { seededRandom } from '../store/consensus/raft/simulation.js';
 
 const delayMsMax = 1_500;
 

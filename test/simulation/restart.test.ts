@@ -1,9 +1,9 @@
 // What a member knows when it starts again and nobody else can be reached.
 import { describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../store/consensus/raft/membership.js';
-import { counterBytes } from '../../store/state/tables/counter.js';
-import { indexKey, termKey } from '../../store/state/tables/write-buffer.js';
-import { RaftLog } from '../../store/consensus/log/raft-log.js';
+import { counterBytes } from '../../store/backend/counter.js';
+import { indexKey, termKey } from '../../store/backend/write-buffer.js';
+import { RaftLog } from '../../store/consensus/wal/wal.js';
 import { Cluster } from './cluster.js';
 import { SimulatedDisk } from './disk.js';
 import { Machine } from './machine.js';

@@ -1,7 +1,7 @@
 // Where a member's tables are, on a simulated disk: each change of which set counts takes its time, and a crash in the
 // middle leaves it done or not done, never half.
-import type { TablesHome } from '../../store/consensus/tables-home.js';
-import type { Tables } from '../../store/state/tables/tables.js';
+import type { TablesHome } from '../../store/consensus/backend-storage.js';
+import type { Tables } from '../../store/backend/backend.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 import { SimulatedTables } from './tables.js';

@@ -5,14 +5,14 @@ import {
   keyText,
   sortedMap,
   type SortedMap,
-} from '../../store/state/tables/sorted-map.js';
+} from '../../store/backend/sorted-map.js';
 import {
   viewOf,
   type TableName,
   type TableRow,
   type Tables,
   type TableWrite,
-} from '../../store/state/tables/tables.js';
+} from '../../store/backend/backend.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 

@@ -1,7 +1,7 @@
 // The write-ahead log alone on the simulated disk, with the power going at any of its operations.
 import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '../../store/consensus/raft/message.js';
-import { RaftLog } from '../../store/consensus/log/raft-log.js';
+import { RaftLog } from '../../store/consensus/wal/wal.js';
 import { SimulatedDisk } from './disk.js';
 import { Process } from './process.js';
 import type { Random } from './random.js';

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { startStore, type StoreOptions } from '../../store/start-store.js';
 import { putOp, range, rangeOp, txnOf } from '../contracts/operations.js';
-import { post } from './etcd/running-api.js';
+import { post } from './etcd-server/running-api.js';
 
 it('a store tells clients that ask for its members where it is, and nothing about other ports', async () => {
   const store = await startStore();

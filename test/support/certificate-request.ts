@@ -11,7 +11,7 @@ import {
   set,
   text,
   type Der,
-} from '../../apiserver/pki/der.js';
+} from '../../apiserver/pki/der-writer.js';
 
 export interface Asked {
   /** PEM, in Base64, as in spec.request. */

@@ -5,8 +5,8 @@ import { open } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { encodeFile, planFile } from '../../store/backup/bbolt-writer.js';
-import { rowKey } from '../../store/state/revision.js';
-import { encodeKeyValue } from '../../store/state/row-codec.js';
+import { rowKey } from '../../store/state/mvcc/revision.js';
+import { encodeKeyValue } from '../../store/state/codec.js';
 
 const fixture = (name: string): string =>
   fileURLToPath(new URL(`../../../test/fixtures/real-cluster/${name}`, import.meta.url));

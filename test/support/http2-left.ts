@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Listener } from '../../apiserver/http/listener.js';
-import type { Call, Reply } from '../../apiserver/http/call.js';
+import { Listener } from '../../apiserver/http/transport/listener.js';
+import type { Call, Reply } from '../../apiserver/http/request-context.js';
 import { createAuthority } from '../../apiserver/pki/certificates.js';
 import { systemClock } from '../../store/index.js';
 

@@ -1,9 +1,9 @@
 // The state machine alone as a store, for tests of what stands on one.
-import { systemClock, type Clock } from '../../store/clock.js';
+import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../../store/kv.js';
 import { LocalStore } from '../../store/state/local-store.js';
 import { StateMachine } from '../../store/state/state-machine.js';
-import { memoryTables } from '../../store/state/tables/tables.js';
+import { memoryTables } from '../../store/backend/backend.js';
 
 const quotaBytesDefault = 2 * 2 ** 30;
 

@@ -12,7 +12,7 @@ import {
   text,
   time,
   truth,
-} from '../../apiserver/pki/der.js';
+} from '../../apiserver/pki/der-writer.js';
 
 /** `above`: who vouches for it, and by which name. */
 export function createIntermediate(

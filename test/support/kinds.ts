@@ -1,7 +1,7 @@
 // The built-in kinds, as a server has them.
-import { customResourceDefinition } from '../../apiserver/custom/definition-strategy.js';
+import { customResourceDefinition } from '../../apiserver/crd/crd-strategy.js';
 import type { Kind } from '../../apiserver/kinds/kind.js';
-import { builtInKinds } from '../../apiserver/kinds/kinds.js';
+import { builtInKinds } from '../../apiserver/kinds/built-in-kinds.js';
 
 /** With addresses for Services from this range. */
 export const kindsOver = (range: string): Readonly<Record<string, Kind>> =>

@@ -1,6 +1,6 @@
 // A child process for the tests of the lock: takes it, says so in one line, and keeps it until it is killed.
 import { createServer } from 'node:net';
-import { lockDataFolder } from '../../store/data-folder.js';
+import { lockDataFolder } from '../../store/data-dir.js';
 
 const [, , folder = ''] = process.argv;
 try {

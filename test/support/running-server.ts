@@ -5,8 +5,8 @@ import { Agent, request, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseFlags } from '../../apiserver/flags/config.js';
-import { logLine } from '../../cli/stderr-log.js';
-import { startServer, type RunningServer } from '../../apiserver/cluster/server.js';
+import { logLine } from '../../cli/output/stderr-log.js';
+import { startServer, type RunningServer } from '../../apiserver/server/server.js';
 
 export interface Answer {
   readonly code: number;

@@ -1,9 +1,9 @@
 // The expressions of a policy for one request and one object of parameters: they see the same, and share a budget.
-import type { Result } from '../../cel/check/declarations.js';
-import { callCostMax, objectCostMax, type Compiled } from '../../cel/kubernetes.js';
+import type { Result } from '../../cel/checker/declarations.js';
+import { callCostMax, objectCostMax, type Compiled } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { Failure } from '../../cel/run/failure.js';
-import { evaluate, type Values } from '../expressions.js';
+import { Failure } from '../../cel/interpreter/error-value.js';
+import { evaluate, type Values } from '../cel-evaluation.js';
 import { overBudget, Variables } from './variables.js';
 
 export const outOfBudget = new Failure(

@@ -1,26 +1,26 @@
 // MutatingAdmissionPolicy: expressions that change a write: a configuration that is applied to the object, or a JSON patch.
-import { Failure } from '../../cel/run/failure.js';
-import { jsonOf } from '../../cel/schema/value-json.js';
-import { ApiError, forbidden, internalError } from '../../object/api-error.js';
-import { cloneJson } from '../../object/json.js';
+import { Failure } from '../../cel/interpreter/error-value.js';
+import { jsonOf } from '../../cel/schema/cel-to-json.js';
+import { ApiError, forbidden, internalError } from '../../apimachinery/api-error.js';
+import { cloneJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../object/kube-object.js';
-import type { Type } from '../../object/type.js';
-import { typeErrors } from '../../patch/fields/type-errors.js';
-import { mergeValues } from '../../patch/fields/merge-values.js';
+} from '../../apimachinery/kube-object.js';
+import type { Type } from '../../apimachinery/compiled-type.js';
+import { typeErrors } from '../../patch/managed-fields/type-errors.js';
+import { mergeValues } from '../../patch/managed-fields/merge-values.js';
 import { applyJsonPatch, isFailedTest } from '../../patch/json-patch.js';
 import type { Resource } from '../../kinds/resource.js';
-import { inLaterTurns } from '../../storage/later-turn.js';
+import { inLaterTurns } from '../../../runtime/scheduler/yield.js';
 import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 import { inVersion } from '../conversion.js';
-import type { Editions } from '../editions.js';
+import type { Editions } from '../reinvocation.js';
 import { holdConditions } from '../match-conditions.js';
 import { replaceMembers } from '../replace-members.js';
-import { refuseAtomicParts } from './atomic-parts.js';
+import { refuseAtomicParts } from './atomic-fields.js';
 import {
   boundPolicies,
   invocationsOf,
@@ -33,8 +33,8 @@ import {
   type BoundPolicies,
   type Invocation,
   type PolicyGround,
-} from './bound-policies.js';
-import type { Values } from '../expressions.js';
+} from './binding-dispatcher.js';
+import type { Values } from '../cel-evaluation.js';
 import { Evaluation } from './evaluation.js';
 import type { Problem } from './params.js';
 import type { MutatingPolicy, PolicyMutation } from './policy.js';

@@ -1,9 +1,9 @@
 // The objects that a binding gives its policy as `params`: one by its name, or all with certain labels.
-import { parseApiVersion, type JsonObject, type KubeObject } from '../../object/kube-object.js';
-import { labelSelectorFrom } from '../../object/selectors.js';
-import type { Catalog } from '../../kinds/catalog.js';
-import { text } from '../../kinds/rules/fields.js';
-import type { WatchCaches } from '../../storage/cache/watch-cache.js';
+import { parseApiVersion, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
+import type { Catalog } from '../../kinds/resource-registry.js';
+import { text } from '../../kinds/validation/field-accessors.js';
+import type { WatchCaches } from '../../storage/cache/watch-cache-manager.js';
 import type { AdmissionRequest } from '../chain.js';
 import type { Policy, PolicyBinding } from './policy.js';
 

@@ -1,8 +1,8 @@
 // Policies and their bindings, read and compiled once each. `variables.x` of a policy is an expression of its own, evaluated when it is
 // first asked for.
-import { types } from '../../cel/check/types.js';
+import { types } from '../../cel/checker/types.js';
 import { mutationTypes } from '../../cel/mutation-types.js';
-import { Pace } from '../../cel/pace.js';
+import { Pace } from '../../cel/compile-budget.js';
 import {
   annotationProgram,
   mutationProgram,
@@ -11,9 +11,9 @@ import {
   type PolicyVariable,
   type Program,
 } from '../../cel/policy-expressions.js';
-import type { JsonObject, KubeObject } from '../../object/kube-object.js';
-import type { Steps } from '../../object/steps.js';
-import { child, children, text, texts } from '../../kinds/rules/fields.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
+import type { Steps } from '../../apimachinery/incremental.js';
+import { child, children, text, texts } from '../../kinds/validation/field-accessors.js';
 import { readConditions, type Condition } from '../match-conditions.js';
 import { readMatching, type Matching } from '../matching.js';
 

@@ -1,7 +1,7 @@
 // ValidatingAdmissionPolicy: expressions that a write must satisfy wherever a binding puts them in force. The first violation that is to
 // deny refuses the write; others become warnings.
-import { Failure } from '../../cel/run/failure.js';
-import { ApiError, forbidden } from '../../object/api-error.js';
+import { Failure } from '../../cel/interpreter/error-value.js';
+import { ApiError, forbidden } from '../../apimachinery/api-error.js';
 import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
 import { holdConditions } from '../match-conditions.js';
 import {
@@ -15,7 +15,7 @@ import {
   type Bound,
   type BoundPolicies,
   type PolicyGround,
-} from './bound-policies.js';
+} from './binding-dispatcher.js';
 import { Evaluation, outOfBudget } from './evaluation.js';
 import type { PolicyRule, ValidatingPolicy } from './policy.js';
 

@@ -1,12 +1,12 @@
 // `variables` of a policy: each is evaluated when it is asked for, once.
-import type { Result } from '../../cel/check/declarations.js';
-import type { Evaluation } from '../../cel/kubernetes.js';
+import type { Result } from '../../cel/checker/declarations.js';
+import type { Evaluation } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
-import { Failure } from '../../cel/run/failure.js';
-import { costOfTurn } from '../../cel/run/frame.js';
-import { Dictionary, type Value } from '../../cel/run/values.js';
-import { fillTurn, laterTurn } from '../../storage/later-turn.js';
-import { answered, Unanswered, type Values } from '../expressions.js';
+import { Failure } from '../../cel/interpreter/error-value.js';
+import { costOfTurn } from '../../cel/interpreter/frame.js';
+import { Dictionary, type Value } from '../../cel/interpreter/values.js';
+import { fillTurn, laterTurn } from '../../../runtime/scheduler/yield.js';
+import { answered, Unanswered, type Values } from '../cel-evaluation.js';
 
 export const overBudget = new Failure('operation cancelled: actual cost limit exceeded');
 

@@ -1,7 +1,7 @@
 // Webhook configurations, read once each.
-import type { JsonObject, KubeObject } from '../../object/kube-object.js';
-import type { Steps } from '../../object/steps.js';
-import { child, children, integer, text, texts } from '../../kinds/rules/fields.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
+import type { Steps } from '../../apimachinery/incremental.js';
+import { child, children, integer, text, texts } from '../../kinds/validation/field-accessors.js';
 import { readConditions, type Condition } from '../match-conditions.js';
 import { readMatching, type Matching } from '../matching.js';
 

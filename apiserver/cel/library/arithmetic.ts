@@ -1,11 +1,11 @@
 // The arithmetic, concatenation, logical, comparison and membership operators.
-import { overload, type Library, type Overload, type Result } from '../check/declarations.js';
-import { join } from '../run/collections.js';
-import { compare, equal, type Ordered } from '../run/equal.js';
-import { Failure } from '../run/failure.js';
-import { look } from '../run/frame.js';
-import { int, isUint, uintOverflow } from '../run/numbers.js';
-import { durationOf, timestampAt } from '../run/times.js';
+import { overload, type Library, type Overload, type Result } from '../checker/declarations.js';
+import { join } from '../interpreter/collections.js';
+import { compare, equal, type Ordered } from '../interpreter/equality.js';
+import { Failure } from '../interpreter/error-value.js';
+import { look } from '../interpreter/frame.js';
+import { int, isUint, uintOverflow } from '../interpreter/numbers.js';
+import { durationOf, timestampAt } from '../interpreter/time-parsing.js';
 import {
   type Dictionary,
   type Duration,
@@ -13,7 +13,7 @@ import {
   type Timestamp,
   Uint,
   type Value,
-} from '../run/values.js';
+} from '../interpreter/values.js';
 
 const uint = (value: bigint): Result => (isUint(value) ? new Uint(value) : uintOverflow);
 

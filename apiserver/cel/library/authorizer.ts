@@ -1,12 +1,12 @@
 // The Kubernetes CEL library for authorization checks, such as
 // `authorizer.group('apps').resource('deployments').check('create').allowed()`.
-import { parseFieldSelector } from '../../object/field-selector.js';
-import { parseLabelSelector } from '../../object/selectors.js';
-import { isDns1123Label, isDns1123Subdomain } from '../../object/names.js';
-import { overload, type Library, type Result } from '../check/declarations.js';
-import { abstract } from '../check/types.js';
-import { Failure } from '../run/failure.js';
-import { Foreign } from '../run/values.js';
+import { parseFieldSelector } from '../../apimachinery/selectors/field-selector.js';
+import { parseLabelSelector } from '../../apimachinery/selectors/label-selector.js';
+import { isDns1123Label, isDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import { overload, type Library, type Result } from '../checker/declarations.js';
+import { abstract } from '../checker/types.js';
+import { Failure } from '../interpreter/error-value.js';
+import { Foreign } from '../interpreter/values.js';
 
 export interface AccessQuestion {
   readonly verb: string;

@@ -5,13 +5,13 @@ import {
   type Library,
   type Overload,
   type Result,
-} from '../check/declarations.js';
-import { Failure } from '../run/failure.js';
-import { look } from '../run/frame.js';
-import { typeOfValue } from '../run/fits.js';
-import { int, intOverflow, isUint, uintOverflow } from '../run/numbers.js';
-import { shownDouble } from '../run/shown.js';
-import { textSize } from '../run/text-size.js';
+} from '../checker/declarations.js';
+import { Failure } from '../interpreter/error-value.js';
+import { look } from '../interpreter/frame.js';
+import { typeOfValue } from '../interpreter/runtime-type-check.js';
+import { int, intOverflow, isUint, uintOverflow } from '../interpreter/numbers.js';
+import { shownDouble } from '../interpreter/value-to-string.js';
+import { textSize } from '../interpreter/string-length.js';
 import {
   nanosPerSecond,
   parseDuration,
@@ -20,8 +20,8 @@ import {
   shownTimestamp,
   split,
   timestampAt,
-} from '../run/times.js';
-import type { Duration } from '../run/values.js';
+} from '../interpreter/time-parsing.js';
+import type { Duration } from '../interpreter/values.js';
 import {
   type Dictionary,
   type List,
@@ -29,7 +29,7 @@ import {
   TypeValue,
   Uint,
   type Value,
-} from '../run/values.js';
+} from '../interpreter/values.js';
 
 const same = (value: Value): Result => value;
 const uint = (value: bigint): Result => (isUint(value) ? new Uint(value) : uintOverflow);

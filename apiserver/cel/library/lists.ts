@@ -1,13 +1,13 @@
 // The Kubernetes CEL list library, and cel-go's list and set extensions.
-import { overload, type Library, type Overload, type Result } from '../check/declarations.js';
-import { Items } from '../run/collections.js';
-import { compare, equal, type Ordered } from '../run/equal.js';
-import { Failure } from '../run/failure.js';
-import { look } from '../run/frame.js';
-import { int, isUint, uintOverflow } from '../run/numbers.js';
-import { checkItems } from '../run/limits.js';
-import { durationOf } from '../run/times.js';
-import { Duration, List, Uint, type Value } from '../run/values.js';
+import { overload, type Library, type Overload, type Result } from '../checker/declarations.js';
+import { Items } from '../interpreter/collections.js';
+import { compare, equal, type Ordered } from '../interpreter/equality.js';
+import { Failure } from '../interpreter/error-value.js';
+import { look } from '../interpreter/frame.js';
+import { int, isUint, uintOverflow } from '../interpreter/numbers.js';
+import { checkItems } from '../interpreter/limits.js';
+import { durationOf } from '../interpreter/time-parsing.js';
+import { Duration, List, Uint, type Value } from '../interpreter/values.js';
 
 const orderedTypes = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'];
 

@@ -1,12 +1,12 @@
 // The Kubernetes CEL library for URLs.
-import { overload, type Library, type Result } from '../check/declarations.js';
-import { abstract } from '../check/types.js';
-import { Entries, Items } from '../run/collections.js';
-import { Failure } from '../run/failure.js';
-import { look } from '../run/frame.js';
-import { charactersPerLook } from '../run/text-size.js';
-import { Foreign, type Value } from '../run/values.js';
-import { readUrl, type UrlParts } from '../../object/url-parts.js';
+import { overload, type Library, type Result } from '../checker/declarations.js';
+import { abstract } from '../checker/types.js';
+import { Entries, Items } from '../interpreter/collections.js';
+import { Failure } from '../interpreter/error-value.js';
+import { look } from '../interpreter/frame.js';
+import { charactersPerLook } from '../interpreter/string-length.js';
+import { Foreign, type Value } from '../interpreter/values.js';
+import { readUrl, type UrlParts } from '../../apimachinery/go-url.js';
 
 class Url extends Foreign {
   readonly type = abstract('kubernetes.URL');

@@ -1,8 +1,8 @@
 // Derives the CEL type of a built-in or custom kind from its declared type. Fields are converted
 // lazily, because a Pod has thousands.
-import type { Field, LeafKind, Type as DeclaredType } from '../../object/type.js';
-import { types, type ObjectType, type Type } from '../check/types.js';
-import { escapedName, isWord } from './names.js';
+import type { Field, LeafKind, Type as DeclaredType } from '../../apimachinery/compiled-type.js';
+import { types, type ObjectType, type Type } from '../checker/types.js';
+import { escapedName, isWord } from './identifier-escaping.js';
 
 const leaves: Readonly<Partial<Record<LeafKind, Type>>> = {
   string: types.string,

@@ -1,11 +1,11 @@
 // An unordered list, whose x-kubernetes-list-type is `set` or `map`. Equality ignores order.
 // Concatenation keeps each key once, at its first position and with its last value.
-import { Items, keyText } from '../run/collections.js';
-import { equal } from '../run/equal.js';
-import { look } from '../run/frame.js';
-import { Dictionary, List, type Value } from '../run/values.js';
-import { Failure } from '../run/failure.js';
-import { escapedName } from './names.js';
+import { Items, keyText } from '../interpreter/collections.js';
+import { equal } from '../interpreter/equality.js';
+import { look } from '../interpreter/frame.js';
+import { Dictionary, List, type Value } from '../interpreter/values.js';
+import { Failure } from '../interpreter/error-value.js';
+import { escapedName } from './identifier-escaping.js';
 
 /** The number of items per unit of work, once the list is indexed. */
 const itemsPerLook = 8;

@@ -1,7 +1,7 @@
 // Lesson: what a lesson is made of, and when a step of it is done. Lessons are data, one file each; the page's drawer and docs/lessons/
-// are made from them. A step waits for something that the real store did, not for words that somebody typed. Read next: witness.ts.
-import type { Order } from '../story.js';
-import type { Deed } from './witness.js';
+// are made from them. A step waits for something that the real store did, not for words that somebody typed. Read next: action-detector.ts.
+import type { Order } from '../events.js';
+import type { Deed } from './action-detector.js';
 
 export interface Lesson {
   readonly title: string;

@@ -1,8 +1,8 @@
 // Progress: where somebody is in a lesson. Each deed of the real store may end the step that waits for it; what was done before the step
 // began does not count, also when it is told again.
-import type { Time } from '../story.js';
+import type { Time } from '../events.js';
 import { isWanted, type Lesson } from './lesson.js';
-import type { Deed } from './witness.js';
+import type { Deed } from './action-detector.js';
 
 /** How far somebody is, as it can be kept. */
 export interface Place {

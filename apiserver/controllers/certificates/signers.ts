@@ -1,7 +1,7 @@
 // Kubernetes' own signers, and what each lets a request ask for.
 // Source: https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers
-import { kubeletClient } from '../../kinds/rules/signer-name.js';
-import type { CertificateRequest, SortOfName } from '../../pki/certificate-request.js';
+import { kubeletClient } from '../../kinds/validation/signer-name.js';
+import type { CertificateRequest, SortOfName } from '../../pki/csr.js';
 
 /** What is wrong with the request; undefined: nothing. */
 type Signer = (request: CertificateRequest, usages: readonly string[]) => string | undefined;

@@ -1,15 +1,15 @@
 // Each flow schema tells in its status whether the priority level exists that it leads to: without one it counts for no request.
-import { dangling } from '../../kinds/standing-flow-control.js';
-import { setCondition } from '../../custom/conditions.js';
-import { text } from '../../kinds/rules/fields.js';
-import type { KubeObject } from '../../object/kube-object.js';
-import { formatTime } from '../../object/time.js';
+import { dangling } from '../../kinds/flowcontrol/bootstrap-config.js';
+import { setCondition } from '../../crd/conditions.js';
+import { text } from '../../kinds/validation/field-accessors.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { formatTime } from '../../apimachinery/time.js';
 import { cacheOf } from '../../rest/rest-deps.js';
 import { inform } from '../../storage/informer.js';
-import type { ControllerContext } from '../controller.js';
-import { ownClient, refOf, unlessGone } from '../controller-client.js';
-import { WorkQueue } from '../work-queue.js';
-import { flowControlGroup } from './standing.js';
+import type { ControllerContext } from '../framework/types.js';
+import { ownClient, refOf, unlessGone } from '../framework/client.js';
+import { WorkQueue } from '../framework/work-queue.js';
+import { flowControlGroup } from './default-config-ensurer.js';
 
 const manager = 'api-priority-and-fairness-config-consumer-v1';
 

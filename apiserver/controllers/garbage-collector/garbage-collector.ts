@@ -1,15 +1,15 @@
 // Garbage collector: deletes what has lost all its owners, and carries out the two finalizers a delete may ask
 // for: `orphan` (dependents are let go first) and `foregroundDeletion` (blocking dependents go first). Follows
 // every kind's watch cache; each object is looked at afresh, so a lost race only means another look.
-import type { KubeObject, OwnerReference } from '../../object/kube-object.js';
-import { parseApiVersion } from '../../object/kube-object.js';
-import type { LocalClient } from '../../object/local-client.js';
+import type { KubeObject, OwnerReference } from '../../apimachinery/kube-object.js';
+import { parseApiVersion } from '../../apimachinery/kube-object.js';
+import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, pathOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { inform, type Told } from '../../storage/informer.js';
-import { inParallel, parallelMax, Slices } from '../../storage/slices.js';
-import { judgeOwners, type Owner } from './judgement.js';
+import { inParallel, parallelMax, Slices } from '../../../runtime/scheduler/work-budget.js';
+import { judgeOwners, type Owner } from './classify-owners.js';
 import { OwnerGraph, type Dependent } from './owner-graph.js';
 import {
   foreground,
@@ -19,9 +19,9 @@ import {
   policyOf,
   removeReferences,
 } from './owner-references.js';
-import type { ControllerContext } from '../controller.js';
-import { changeAsSeen, controllerClient, refOf, unlessGone } from '../controller-client.js';
-import { WorkQueue } from '../work-queue.js';
+import type { ControllerContext } from '../framework/types.js';
+import { changeAsSeen, controllerClient, refOf, unlessGone } from '../framework/client.js';
+import { WorkQueue } from '../framework/work-queue.js';
 
 export const startGarbageCollector = (context: ControllerContext): Promise<void> =>
   new GarbageCollector(context).start();

@@ -1,6 +1,6 @@
 // OwnerGraph: who depends on whom, by uid. Only objects with ownerReferences are in it; an owner is looked up
 // when somebody asks for its dependents. Pure bookkeeping: garbage-collector.ts decides.
-import type { ObjectRef } from '../controller-client.js';
+import type { ObjectRef } from '../framework/client.js';
 
 export interface Dependent extends ObjectRef {
   /** `<storage path>/<namespace>/<name>`: unique among all objects. */

@@ -1,5 +1,5 @@
 // What an object says of its owners, and of how its dependents go when it does: the garbage collector's vocabulary.
-import type { KubeObject } from '../../object/kube-object.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Propagation } from '../../rest/delete-options.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 

@@ -1,11 +1,11 @@
 // The ConfigMap `kube-root-ca.crt` of each namespace: what Pods check the API server's certificate against. It says what this
 // server says, whatever somebody has written into it. kube-controller-manager's controller of this name does the same.
-import { equalJson } from '../../object/json.js';
-import type { KubeObject } from '../../object/kube-object.js';
-import type { ControllerContext } from '../controller.js';
-import { controllerClient, unlessGone } from '../controller-client.js';
-import { endWith } from '../leadership.js';
-import { createIfMissing, keepInEachNamespace } from './in-each-namespace.js';
+import { equalJson } from '../../apimachinery/json/json.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import type { ControllerContext } from '../framework/types.js';
+import { controllerClient, unlessGone } from '../framework/client.js';
+import { endWith } from '../framework/leader-election.js';
+import { createIfMissing, keepInEachNamespace } from './ensure-per-namespace.js';
 
 const name = 'kube-root-ca.crt';
 const description = 'kubernetes.io/description';

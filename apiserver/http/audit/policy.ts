@@ -1,12 +1,12 @@
 // An audit policy (audit.k8s.io/v1): the first rule that fits a request says how much of it is written down.
-import { children, flag, text, texts } from '../../kinds/rules/fields.js';
-import { struct, unknownFields, type Shape } from '../../object/config-file.js';
-import { linesOf } from '../../object/field-error.js';
-import { isJsonObject, type JsonObject } from '../../object/kube-object.js';
-import { parseYamlDocument } from '../../object/yaml.js';
-import type { UserInfo } from '../../object/user-info.js';
-import type { RequestInfo } from '../stages/request-info.js';
-import { levels, policyFaults, stages } from './policy-faults.js';
+import { children, flag, text, texts } from '../../kinds/validation/field-accessors.js';
+import { struct, unknownFields, type Shape } from '../../apimachinery/config-file.js';
+import { linesOf } from '../../apimachinery/validation/field-error.js';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
+import { parseYamlDocument } from '../../apimachinery/yaml/yaml.js';
+import type { UserInfo } from '../../apimachinery/user-info.js';
+import type { RequestInfo } from '../filters/request-info.js';
+import { levels, policyFaults, stages } from './policy-validation.js';
 
 export type AuditLevel = (typeof levels)[number];
 export type AuditStage = (typeof stages)[number];

@@ -1,7 +1,7 @@
 // What the audit log is told of an answer. Of lists only those that a deletion of many gives: they alone say what has gone.
-import type { RestCall, RestReply } from '../../rest/rest-call.js';
-import { listFormOf } from '../answers/list-body.js';
-import type { AuditNotes } from '../call.js';
+import type { RestCall, RestReply } from '../../rest/rest-request.js';
+import { listFormOf } from '../response/list-body.js';
+import type { AuditNotes } from '../request-context.js';
 
 export function noteReply(
   notes: AuditNotes,

@@ -1,7 +1,7 @@
 // Where a request comes from, as the audit log says it: first what proxies tell of those behind them, last who holds the connection.
 // Only that one cannot be made up.
 import { isIP } from 'node:net';
-import type { HttpRequest } from '../exchange.js';
+import type { HttpRequest } from '../transport/types.js';
 
 export interface Source extends Pick<HttpRequest, 'headers'> {
   readonly socket: Pick<HttpRequest['socket'], 'remoteAddress'>;

@@ -1,8 +1,8 @@
 // Helpers for Table output (`kubectl get`): column constructors, field readers that tolerate unset
 // fields, and formatters shared by many kinds. Cell formats follow kube-apiserver's printers.
-import { isJsonObject, type Json, type JsonObject } from '../../object/kube-object.js';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Column } from '../resource.js';
-import { children, integer, texts, valueAt } from '../rules/fields.js';
+import { children, integer, texts, valueAt } from '../validation/field-accessors.js';
 import { since } from './duration.js';
 
 /** Formats the string, number or boolean at the path. Returns '' for anything else. */

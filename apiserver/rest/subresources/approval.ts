@@ -1,7 +1,7 @@
 // certificatesigningrequests/approval: only the conditions change here.
-import type { JsonObject } from '../../object/kube-object.js';
-import { stampConditions, validateApproval } from '../../kinds/certificate-signing-request.js';
-import type { UpdateRules } from '../update-flow.js';
+import type { JsonObject } from '../../apimachinery/kube-object.js';
+import { stampConditions, validateApproval } from '../../kinds/certificates/certificate-signing-request.js';
+import type { UpdateRules } from '../update-pipeline.js';
 import { keepAllBut } from './status.js';
 
 export const approvalRules: UpdateRules = {

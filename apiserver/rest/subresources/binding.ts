@@ -1,22 +1,22 @@
 // pods/binding: a scheduler's decision. Sets spec.nodeName once, with the PodScheduled condition. The old
 // `bindings` resource is the same with the pod's name in the body.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, notFound, type Status } from '../../object/api-error.js';
+import { conflict, notFound, type Status } from '../../apimachinery/api-error.js';
 import {
   invalidObject,
   notSupported,
   required,
   type FieldError,
-} from '../../object/field-error.js';
-import { cloneJson } from '../../object/json.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../object/kube-object.js';
+} from '../../apimachinery/validation/field-error.js';
+import { cloneJson } from '../../apimachinery/json/json.js';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
-import { child, children, ensure, optionalText, text } from '../../kinds/rules/fields.js';
+import { child, children, ensure, optionalText, text } from '../../kinds/validation/field-accessors.js';
 import { optionsOf, writeParameters } from '../query-options.js';
 import { checkOwnersName, readBody, settleNamespace } from '../read-body.js';
-import { callWith, type RestCall, type RestReply } from '../rest-call.js';
+import { callWith, type RestCall, type RestReply } from '../rest-request.js';
 import { placeOf, writeCall, type RestDeps } from '../rest-deps.js';
-import { uidMismatch, updateObject, type AdmissionView, type UpdateRules } from '../update-flow.js';
+import { uidMismatch, updateObject, type AdmissionView, type UpdateRules } from '../update-pipeline.js';
 
 const bindingKind = {
   gvk: { group: '', version: 'v1', kind: 'Binding' },

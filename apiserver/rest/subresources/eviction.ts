@@ -1,19 +1,19 @@
 // pods/eviction: a delete that asks the disruption budgets first. A budget with nothing left answers 429; one
 // with room gives up one disruption in the very transaction in which the pod goes.
-import { ApiError, internalError } from '../../object/api-error.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../object/kube-object.js';
-import { formatTime } from '../../object/time.js';
-import { labelSelectorFrom, type LabelSelector } from '../../object/selectors.js';
-import { child, children, integer, text } from '../../kinds/rules/fields.js';
+import { ApiError, internalError } from '../../apimachinery/api-error.js';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { formatTime } from '../../apimachinery/time.js';
+import { labelSelectorFrom, type LabelSelector } from '../../apimachinery/selectors/label-selector.js';
+import { child, children, integer, text } from '../../kinds/validation/field-accessors.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import type { Slices } from '../../storage/slices.js';
-import { unchanged, type Condition, type Guard } from '../../storage/guarded-write.js';
+import type { Slices } from '../../../runtime/scheduler/work-budget.js';
+import { unchanged, type Condition, type Guard } from '../../storage/preconditions.js';
 import { encodeKey } from '../../storage/store-keys.js';
 import { deleteOptions, type DeleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';
 import { optionsOf, writeParameters } from '../query-options.js';
 import { checkOwnersName, readBody, settleNamespace } from '../read-body.js';
-import { callWith, type RestCall, type RestReply } from '../rest-call.js';
+import { callWith, type RestCall, type RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 
 const evictionKind = {

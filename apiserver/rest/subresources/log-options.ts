@@ -1,12 +1,12 @@
 // The query of pods/log (PodLogOptions). It is judged before anybody looks for the Pod.
-import { badRequest } from '../../object/api-error.js';
+import { badRequest } from '../../apimachinery/api-error.js';
 import {
   forbiddenField,
   invalid,
   invalidObject,
   type FieldError,
-} from '../../object/field-error.js';
-import { timeError } from '../../object/time.js';
+} from '../../apimachinery/validation/field-error.js';
+import { timeError } from '../../apimachinery/time.js';
 import { readInteger } from '../query-options.js';
 
 /** Throws 400 for what cannot be read, 422 for what is not allowed. */

@@ -1,16 +1,16 @@
 // A workload as a Scale: where its replicas and its selector are. Built-in kinds have them in the usual places, a
 // custom resource where its definition says.
-import { internalError } from '../../object/api-error.js';
+import { internalError } from '../../apimachinery/api-error.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
   type ManagedFieldsEntry,
-} from '../../object/kube-object.js';
-import { parentManagedFields, scaleManagedFields } from '../../patch/fields/scale-fields.js';
+} from '../../apimachinery/kube-object.js';
+import { parentManagedFields, scaleManagedFields } from '../../patch/managed-fields/scale-fields.js';
 import type { Resource } from '../../kinds/resource.js';
-import { membersOfPath, valueAtPath } from '../../custom/scale-paths.js';
+import { membersOfPath, valueAtPath } from '../../crd/scale-paths.js';
 
 /** As a client reads it. */
 export function scaleOf(parent: KubeObject, resource: Resource): KubeObject {

@@ -1,30 +1,30 @@
 // /scale: the replica count of a workload as an autoscaling/v1 Scale. Reading makes one from the parent; writing
 // changes the parent's spec.replicas and nothing else, by the parent's own rules.
-import { badRequest, methodNotSupported, notFound } from '../../object/api-error.js';
-import { invalid, invalidObject } from '../../object/field-error.js';
-import { cloneJson, stringifyJson } from '../../object/json.js';
+import { badRequest, methodNotSupported, notFound } from '../../apimachinery/api-error.js';
+import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
+import { cloneJson, stringifyJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../object/kube-object.js';
+} from '../../apimachinery/kube-object.js';
 import { applyJsonPatch, grownBytes } from '../../patch/json-patch.js';
 import { applyMergePatch } from '../../patch/merge-patch.js';
 import { objectPatch } from '../../patch/patch-errors.js';
 import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
-import { typeOf } from '../../types/compile-type.js';
+import { typeOf } from '../../schema/compile-type.js';
 import { findObject } from '../verbs/get.js';
-import { callersFault } from '../callers-fault.js';
+import { callersFault } from '../patch-error-mapping.js';
 import { applyTo, checkConfiguration } from '../verbs/apply.js';
 import { patchType, readPatch, type ReadPatch } from '../verbs/patch.js';
 import { writeParameters } from '../query-options.js';
 import { readPatched } from '../patched-object.js';
 import { checkName, readBody, settleNamespace, typed } from '../read-body.js';
-import type { RestCall, RestReply } from '../rest-call.js';
+import type { RestCall, RestReply } from '../rest-request.js';
 import type { Resource } from '../../kinds/resource.js';
 import { placeOf, writeCall, type RestDeps, type WriteCall } from '../rest-deps.js';
-import { mainRules, updateObject, type AdmissionView, type UpdateRules } from '../update-flow.js';
+import { mainRules, updateObject, type AdmissionView, type UpdateRules } from '../update-pipeline.js';
 import { hasReplicas, scaleOf, scaleToChange, setOwners, setReplicas } from './scale-view.js';
 
 const scaleKind = {

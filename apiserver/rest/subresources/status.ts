@@ -1,10 +1,10 @@
 // /status: what controllers report. Of the object it changes status only; most built-in kinds also take some metadata
 // here, as in kube-apiserver, custom ones nothing else.
-import type { KubeObject } from '../../object/kube-object.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../rest-deps.js';
 import { metadataFields, metadataLeftAlone } from '../status-fields.js';
-import type { UpdateRules } from '../update-flow.js';
+import type { UpdateRules } from '../update-pipeline.js';
 
 export function statusRules(rest: RestDeps, resource: Resource): UpdateRules {
   const kept = rest.types.isBuiltIn(resource.schema)

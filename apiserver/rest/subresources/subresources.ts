@@ -1,22 +1,22 @@
 // Subresources: which one, and what each lets through. Those that are a view of the parent object are update
 // rules; the others have a file of their own.
-import { ownValue } from '../../object/json.js';
-import { ApiError, methodNotSupported } from '../../object/api-error.js';
+import { ownValue } from '../../apimachinery/json/json.js';
+import { ApiError, methodNotSupported } from '../../apimachinery/api-error.js';
 import { get } from '../verbs/get.js';
 import { patch } from '../verbs/patch.js';
-import type { RestCall, RestReply } from '../rest-call.js';
+import type { RestCall, RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
-import type { UpdateRules } from '../update-flow.js';
+import type { UpdateRules } from '../update-pipeline.js';
 import { update } from '../verbs/update.js';
 import { approvalRules } from './approval.js';
 import { bindPod } from './binding.js';
 import { evict } from './eviction.js';
 import { finalizeRules } from './finalize.js';
-import { connect } from './kubelet.js';
-import { ephemeralContainersRules, resizeRules } from './pod-parts.js';
+import { connect } from './connect-stubs.js';
+import { ephemeralContainersRules, resizeRules } from './pod-resize-ephemeral-containers.js';
 import { scale } from './scale.js';
 import { statusRules } from './status.js';
-import { createToken } from './token.js';
+import { createToken } from './token-request.js';
 
 type Handler = (rest: RestDeps, call: RestCall) => Promise<RestReply>;
 

@@ -1,10 +1,10 @@
 // What a token is bound to: it is good as long as this very object is there.
-import type { ClaimedObject } from '../../access/service-accounts/claims.js';
-import { optionalText, text } from '../../kinds/rules/fields.js';
-import { badRequest, conflict, notFound } from '../../object/api-error.js';
-import { ownValue } from '../../object/json.js';
-import { parseApiVersion, type JsonObject, type KubeObject } from '../../object/kube-object.js';
-import type { RestCall } from '../rest-call.js';
+import type { ClaimedObject } from '../../auth/authentication/service-account/claims.js';
+import { optionalText, text } from '../../kinds/validation/field-accessors.js';
+import { badRequest, conflict, notFound } from '../../apimachinery/api-error.js';
+import { ownValue } from '../../apimachinery/json/json.js';
+import { parseApiVersion, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import type { RestCall } from '../rest-request.js';
 import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
 
 export interface Bound {

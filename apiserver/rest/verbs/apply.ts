@@ -1,23 +1,23 @@
 // Server-side apply as the verbs see it: the configuration a client sent, checked against the URL and merged into
-// the live object. Who owns what afterwards: patch/fields/apply.ts.
-import { badRequest } from '../../object/api-error.js';
-import { cloneJson } from '../../object/json.js';
+// the live object. Who owns what afterwards: apiserver/patch/managed-fields/apply.ts.
+import { badRequest } from '../../apimachinery/api-error.js';
+import { cloneJson } from '../../apimachinery/json/json.js';
 import {
   apiVersionOf,
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../object/kube-object.js';
+} from '../../apimachinery/kube-object.js';
 import { notAMap } from '../../patch/patch-errors.js';
-import { applyConfiguration } from '../../patch/fields/apply.js';
-import { typeOf } from '../../types/compile-type.js';
-import { callersFault } from '../callers-fault.js';
+import { applyConfiguration } from '../../patch/managed-fields/apply.js';
+import { typeOf } from '../../schema/compile-type.js';
+import { callersFault } from '../patch-error-mapping.js';
 import { ownableFields, versionsOfOwners } from '../managed-fields.js';
 import { typed, typedInSteps, type BodyKind } from '../read-body.js';
-import type { RestCall } from '../rest-call.js';
+import type { RestCall } from '../rest-request.js';
 import type { WriteCall } from '../rest-deps.js';
-import { refuseUnstorable } from '../storable.js';
+import { refuseUnstorable } from '../size-limits.js';
 
 /** What a client applies. */
 export interface Configuration {

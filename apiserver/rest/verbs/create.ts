@@ -1,5 +1,5 @@
 // POST: an object that was not there. Also the second half of a PUT or an apply that finds nothing.
-import { demandAlso } from '../../access/impersonation.js';
+import { demandAlso } from '../../auth/authorization/impersonation.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
 import {
   ApiError,
@@ -7,19 +7,19 @@ import {
   conflict,
   forbidden,
   noSuchResource,
-} from '../../object/api-error.js';
-import type { KubeObject } from '../../object/kube-object.js';
-import { nameSuffix, suffixLength } from '../../object/name-suffix.js';
+} from '../../apimachinery/api-error.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { nameSuffix, suffixLength } from '../../apimachinery/generate-name.js';
 import type { Resource } from '../../kinds/resource.js';
-import type { GuardedWrite } from '../../storage/guarded-write.js';
+import type { GuardedWrite } from '../../storage/preconditions.js';
 import type { Written } from '../../storage/object-store.js';
-import { refuseHopeless, refuseInvalid, ruleErrors, structuralErrors, warn } from '../checks.js';
-import { definitionGuards } from '../definition-guard.js';
+import { refuseHopeless, refuseInvalid, ruleErrors, structuralErrors, warn } from '../validate.js';
+import { definitionGuards } from '../crd-precondition.js';
 import { recordWrite } from '../managed-fields.js';
 import { optionsOf, writeParameters } from '../query-options.js';
 import { ownKind, readBody, settleNamespace } from '../read-body.js';
 import { restoreStatusZeros } from '../status-zeros.js';
-import { guardsOf, type RestCall, type RestReply } from '../rest-call.js';
+import { guardsOf, type RestCall, type RestReply } from '../rest-request.js';
 import {
   allocationContext,
   placeOf,

@@ -1,19 +1,19 @@
 // DELETE of a collection: every selected object by the rules of a single delete. What vanishes meanwhile is no
 // failure; the first real one ends it. The reply is the list of what was there.
-import { ApiError } from '../../object/api-error.js';
-import { parseOwnJson } from '../../object/json.js';
-import type { ObjectMeta } from '../../object/kube-object.js';
-import { metadataText } from '../../object/metadata-span.js';
+import { ApiError } from '../../apimachinery/api-error.js';
+import { parseOwnJson } from '../../apimachinery/json/json.js';
+import type { ObjectMeta } from '../../apimachinery/kube-object.js';
+import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { listPage } from '../../storage/cache/lists.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
-import { inParallel, Slices } from '../../storage/slices.js';
+import { inParallel, Slices } from '../../../runtime/scheduler/work-budget.js';
 import { deleteOptions } from '../delete-options.js';
 import { removeObject, warnOfOrphans } from './delete.js';
 import { listParameters } from '../query-options.js';
-import { callWith, type Rest, type RestCall, type RestReply } from '../rest-call.js';
+import { callWith, type Rest, type RestCall, type RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
-import { selectionOf } from '../selection.js';
+import { selectionOf } from '../selector-predicate.js';
 
 export async function removeCollection(
   rest: RestDeps,

@@ -1,10 +1,10 @@
 // DELETE: at once, or marked and left to whoever has to let go first: finalizers (also those that a propagation
 // policy asks for), a kubelet within the grace period, the namespace cleaner.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, forbidden, notFound, type Status } from '../../object/api-error.js';
-import { cloneJson, equalJson } from '../../object/json.js';
-import { isJsonObject, type KubeObject, type ObjectMeta } from '../../object/kube-object.js';
-import { formatTime, parseTime } from '../../object/time.js';
+import { conflict, forbidden, notFound, type Status } from '../../apimachinery/api-error.js';
+import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
+import { isJsonObject, type KubeObject, type ObjectMeta } from '../../apimachinery/kube-object.js';
+import { formatTime, parseTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
 import {
   guardedBy,
@@ -12,12 +12,12 @@ import {
   type StoredObject,
   type Written,
 } from '../../storage/object-store.js';
-import { definitionGuards } from '../definition-guard.js';
+import { definitionGuards } from '../crd-precondition.js';
 import { deleteOptions, shownOptions, type DeleteOptions } from '../delete-options.js';
-import { guardsOf, type RestCall, type RestReply } from '../rest-call.js';
+import { guardsOf, type RestCall, type RestReply } from '../rest-request.js';
 import { placeOf, type RestDeps } from '../rest-deps.js';
-import { Turns } from '../turns.js';
-import { isFinished } from '../update-flow.js';
+import { Turns } from '../write-yielder.js';
+import { isFinished } from '../update-pipeline.js';
 
 export async function remove(rest: RestDeps, call: RestCall): Promise<RestReply> {
   const { resource, namespace, name = '' } = call;

@@ -1,12 +1,12 @@
 // GET of one object: the cache's finished bytes, once the cache is fresh enough.
-import { notFound } from '../../object/api-error.js';
-import { apiVersionOf, type KubeObject } from '../../object/kube-object.js';
-import { askerOf } from '../../object/user-info.js';
+import { notFound } from '../../apimachinery/api-error.js';
+import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
+import { askerOf } from '../../apimachinery/user-info.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
-import { largeBytes, laterTurn, shareTurn } from '../../storage/later-turn.js';
+import { largeBytes, laterTurn, shareTurn } from '../../../runtime/scheduler/yield.js';
 import type { ReadVersion } from '../../storage/cache/read-version.js';
 import { listParameters, parseResourceVersion } from '../query-options.js';
-import { callWith, type RestCall, type RestReply } from '../rest-call.js';
+import { callWith, type RestCall, type RestReply } from '../rest-request.js';
 import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
 
 export async function get(rest: RestDeps, call: RestCall): Promise<RestReply> {

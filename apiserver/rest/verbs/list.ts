@@ -1,11 +1,11 @@
 // GET of a collection: which revision is meant, which objects, which page. storage/cache/lists.ts does the rest.
-import { badRequest } from '../../object/api-error.js';
+import { badRequest } from '../../apimachinery/api-error.js';
 import { decodeContinue } from '../../storage/cache/continue-token.js';
 import { listPage, type ListVersion } from '../../storage/cache/lists.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
-import type { RestCall, RestReply } from '../rest-call.js';
+import type { RestCall, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
-import { selectionOf } from '../selection.js';
+import { selectionOf } from '../selector-predicate.js';
 
 export async function list(rest: RestDeps, call: RestCall): Promise<RestReply> {
   const { resource, namespace, query } = call;

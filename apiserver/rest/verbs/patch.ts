@@ -1,33 +1,33 @@
 // PATCH: four ways to say what changes, one way to do it: patch the current object, then go the way of an update.
 // A lost race patches the newer object; only a patch that names a resourceVersion can conflict.
-import { ApiError, badRequest, notFound, unsupportedMediaType } from '../../object/api-error.js';
-import { cloneJson, JsonSyntaxError, parseJson } from '../../object/json.js';
+import { ApiError, badRequest, notFound, unsupportedMediaType } from '../../apimachinery/api-error.js';
+import { cloneJson, JsonSyntaxError, parseJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
   type ObjectMeta,
-} from '../../object/kube-object.js';
+} from '../../apimachinery/kube-object.js';
 import { applyJsonPatch, grownBytes } from '../../patch/json-patch.js';
 import { applyMergePatch } from '../../patch/merge-patch.js';
 import { objectPatch } from '../../patch/patch-errors.js';
 import { applyStrategicMergePatch } from '../../patch/strategic-merge.js';
-import { typeOf } from '../../types/compile-type.js';
+import { typeOf } from '../../schema/compile-type.js';
 import type { Resource } from '../../kinds/resource.js';
-import { decodeValue } from '../../types/decode.js';
+import { decodeValue } from '../../schema/decode.js';
 import type { StoredObject } from '../../storage/object-store.js';
 import { applyTo, checkConfiguration } from './apply.js';
 import { createMissing } from './create.js';
-import { readLongYaml } from '../long-yaml.js';
+import { readLongYaml } from '../yaml-worker-client.js';
 import { writeParameters } from '../query-options.js';
 import { checkName, ownKind, settleNamespace, typed, typedInSteps } from '../read-body.js';
-import type { RestCall, RestReply } from '../rest-call.js';
+import type { RestCall, RestReply } from '../rest-request.js';
 import { placeOf, writeCall, type RestDeps, type WriteCall } from '../rest-deps.js';
-import { callersFault } from '../callers-fault.js';
+import { callersFault } from '../patch-error-mapping.js';
 import { readPatched } from '../patched-object.js';
-import { refuseUnstorable, refuseUnstorableText } from '../storable.js';
-import { mainRules, updateObject, type UpdateRules } from '../update-flow.js';
+import { refuseUnstorable, refuseUnstorableText } from '../size-limits.js';
+import { mainRules, updateObject, type UpdateRules } from '../update-pipeline.js';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 

@@ -1,13 +1,13 @@
 // PUT: the whole object anew. Creates it only for the kinds that allow that.
-import { conflict, notFound, staleObject } from '../../object/api-error.js';
-import { cloneJson } from '../../object/json.js';
-import type { KubeObject } from '../../object/kube-object.js';
+import { conflict, notFound, staleObject } from '../../apimachinery/api-error.js';
+import { cloneJson } from '../../apimachinery/json/json.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { createMissing } from './create.js';
 import { writeParameters } from '../query-options.js';
 import { checkName, ownKind, readBody, settleNamespace } from '../read-body.js';
-import type { RestCall, RestReply } from '../rest-call.js';
+import type { RestCall, RestReply } from '../rest-request.js';
 import { placeOf, writeCall, type RestDeps } from '../rest-deps.js';
-import { mainRules, uidMismatch, updateObject, type UpdateRules } from '../update-flow.js';
+import { mainRules, uidMismatch, updateObject, type UpdateRules } from '../update-pipeline.js';
 
 export async function update(
   rest: RestDeps,

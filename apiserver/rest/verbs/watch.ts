@@ -3,9 +3,9 @@
 import { standingState } from '../../storage/cache/lists.js';
 import type { WatchStart } from '../../storage/cache/read-version.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
-import type { RestCall, RestReply } from '../rest-call.js';
+import type { RestCall, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
-import { selectionOf } from '../selection.js';
+import { selectionOf } from '../selector-predicate.js';
 
 /** The server's own choice is between this and twice this, so that clients do not all come back at once. */
 const timeoutMinMs = 30 * 60_000;

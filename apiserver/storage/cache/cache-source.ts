@@ -1,7 +1,7 @@
 // What the cache of one kind is made from: the feed all caches share, the kind, and limits.
 import type { EntryReader } from './entry.js';
 import type { Codec } from '../codec.js';
-import type { Slices } from '../slices.js';
+import type { Slices } from '../../../runtime/scheduler/work-budget.js';
 import type { Clock, KeyValueStore, Tracer } from '../../../store/index.js';
 
 /** What all caches share: the loop that feeds them. */

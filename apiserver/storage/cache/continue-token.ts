@@ -1,6 +1,6 @@
 // Continue tokens: where the next page of a list starts and at which revision. The encoding is the public one
 // of kube-apiserver (base64url of {v, rv, start}); rv -1 means "from this key on, at the newest revision".
-import { badRequest, type ApiError } from '../../object/api-error.js';
+import { badRequest, type ApiError } from '../../apimachinery/api-error.js';
 
 const version = 'meta.k8s.io/v1';
 

@@ -1,13 +1,13 @@
 // StoredEntry: one object in the watch cache. The finished bytes, labels and selectable fields are each made
 // on first use: a list without selectors never parses, a kind nobody reads never finishes a byte. Finished bytes take
 // the place of the stored ones, unless defaults have made far more of them: those are made again when they are needed.
-import { parseOwnJson } from '../../object/json.js';
-import type { JsonObject, KubeObject, ObjectMeta } from '../../object/kube-object.js';
-import { metadataText, textWithoutManagedFields } from '../../object/metadata-span.js';
+import { parseOwnJson } from '../../apimachinery/json/json.js';
+import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
+import { metadataText, textWithoutManagedFields } from '../../apimachinery/json/metadata-offsets.js';
 import type { Codec } from '../codec.js';
-import { isGrown, keepingRoom, type KeptBytes } from '../kept-bytes.js';
-import { largeBytes } from '../later-turn.js';
-import { namingKey } from '../value-notes.js';
+import { isGrown, keepingRoom, type KeptBytes } from '../serialization-cache.js';
+import { largeBytes } from '../../../runtime/scheduler/yield.js';
+import { namingKey } from '../decryption-state.js';
 import { scanLabels } from './label-scan.js';
 import type { CacheEntry } from './watch-cache-types.js';
 

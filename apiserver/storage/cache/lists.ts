@@ -1,15 +1,15 @@
 // Lists: one page of a kind's objects. The first page of a recent list comes from the cache; a page at an exact
 // or a token's revision comes from the store's history, so that all pages of one chain are one snapshot.
-import { ApiError, gone } from '../../object/api-error.js';
+import { ApiError, gone } from '../../apimachinery/api-error.js';
 import { StoreError, prefixEnd, type RangeResult } from '../../../store/index.js';
 import { decodeContinue, encodeContinue } from './continue-token.js';
 import type { StoredEntry } from './entry.js';
-import type { WatchCache } from './kind-cache.js';
+import type { WatchCache } from './watch-cache.js';
 import type { ReadVersion } from './read-version.js';
-import type { Slices } from '../slices.js';
-import { toApiError } from '../store-failure.js';
+import type { Slices } from '../../../runtime/scheduler/work-budget.js';
+import { toApiError } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../store-keys.js';
-import { UnreadableValue } from '../value-notes.js';
+import { UnreadableValue } from '../decryption-state.js';
 import type { ListPage } from './watch-cache-types.js';
 import type { WatchFilter } from './watcher.js';
 

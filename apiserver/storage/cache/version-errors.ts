@@ -1,6 +1,6 @@
 // What a read says when it asks for a revision the server has not reached: apimachinery's words and cause,
 // which client-go looks for before it falls back.
-import { ApiError } from '../../object/api-error.js';
+import { ApiError } from '../../apimachinery/api-error.js';
 
 export function tooLargeVersion(asked: number, current: number): ApiError {
   return new ApiError(

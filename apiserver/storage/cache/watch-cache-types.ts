@@ -1,5 +1,5 @@
 // Types that pass from the watch cache through rest/ to http/: entries are finished JSON, parsed once.
-import type { KubeObject } from '../../object/kube-object.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
 
 /** One object as it is served: immutable, shared by every reader. */
 export interface CacheEntry {

@@ -1,311 +1,259 @@
-// WatchCaches: one watch of the whole registry, dealt out to a cache per served kind. All caches have seen the
-// same revision, so "fresh enough" is one number. kind-cache.ts is one kind's part; lists are in lists.ts.
-import { apiVersionOf } from '../../object/kube-object.js';
-import type { InsteadOfCopies } from '../../object/json-gaps.js';
-import type { JsonObject, KubeObject } from '../../object/kube-object.js';
-import { Codec } from '../codec.js';
-import { Freshness } from './freshness.js';
-import type { KeyedResource, KeyLayout, StoredKind } from '../keys.js';
-import type { CacheLimits, CacheSource } from './cache-source.js';
-import { WatchCache } from './kind-cache.js';
-import { nextTurn, Slices } from '../slices.js';
+// WatchCache: every object of one served kind, in key order, following the store. Loaded on first use; then a
+// read waits until the cache has reached the revision it needs and answers from memory. Single-threaded: a
+// snapshot and the attachment of a watcher are one step, so nothing can fall between them. Watches: watcher-set.ts.
+// Over a store that stands still only who follows the kind has it loaded: all others read the store itself.
+import { serviceUnavailable, type ApiError } from '../../apimachinery/api-error.js';
+import type { CachedKind, CacheLimits, CacheSource } from './cache-source.js';
+import { StoredEntry, type EntryReader } from './entry.js';
+import { EntryTable } from './entry-table.js';
+import { Change } from './event-history.js';
+import { guarded } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../store-keys.js';
-import type { Stop } from './watch-cache-types.js';
+import { loadKind } from './initial-list.js';
+import { KindWatches } from './watcher-set.js';
+import type { ReadVersion, WatchStart } from './read-version.js';
+import type { Slices } from '../../../runtime/scheduler/work-budget.js';
 import { tooLargeVersion } from './version-errors.js';
-import {
-  pause,
-  prefixEnd,
-  StoreError,
-  type Clock,
-  type KeyValueStore,
-  type Tracer,
-  type WatchEvent,
-} from '../../../store/index.js';
+import type { Stop, WatchSink } from './watch-cache-types.js';
+import type { WatchFilter, WatchOptions } from './watcher.js';
+import type { Clock, KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
-export { WatchCache } from './kind-cache.js';
+/** Objects by path, as they were at one moment. */
+export interface KnownEntries {
+  get(path: string): StoredEntry | undefined;
+  values(): Iterable<StoredEntry>;
+}
 
-/** The part of a Resource row that the caches need. */
-export interface CachedResource extends KeyedResource {
-  readonly group: string;
-  readonly version: string;
-  readonly plural: string;
-  readonly kind: string;
-  readonly storage: StoredKind & {
-    readonly conversion?: {
-      readonly fromStored: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
-      readonly toStored: (object: KubeObject) => KubeObject;
+export interface Listener {
+  changed(change: Change): void;
+  /** The cache lost its place and forgot its listeners: follow again. `known`: what they had been told. */
+  lost(known: KnownEntries): void;
+}
+
+const loadTriesMax = 5;
+
+/** A reset replaces keys in one step: the object may be the old one with other contents, or another of its name. */
+const isAnother = ({ kv }: WatchEvent, before: StoredEntry, after: StoredEntry): boolean =>
+  kv.version === 1 && before.parse().metadata.uid !== after.parse().metadata.uid;
+
+export class WatchCache {
+  readonly kind: CachedKind;
+  private readonly source: CacheSource;
+  private readonly reader: EntryReader;
+  private readonly watches: KindWatches;
+  private readonly listeners = new Set<Listener>();
+  private entries = new EntryTable();
+  /** The revision the entries were loaded at; 0: not loaded. */
+  private loadedAt = 0;
+  private loading: Promise<void> | undefined;
+  private missed: { event: WatchEvent; path: string }[] | undefined;
+
+  constructor(source: CacheSource, kind: CachedKind, limits: CacheLimits) {
+    this.source = source;
+    this.kind = kind;
+    this.reader = {
+      codec: kind.codec,
+      prefixLength: kind.prefix.length,
+      isNamespaced: kind.isNamespaced,
+      selectableFields: kind.selectableFields,
     };
-    readonly upgrade?: (object: KubeObject) => KubeObject;
-    readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
-    readonly fillZeros?: (object: KubeObject) => boolean;
-    readonly trim?: (object: KubeObject) => void;
-    readonly keepsVersion?: boolean;
-    readonly completesNew?: boolean;
-    readonly addedBytes?: () => number;
-  };
-  readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
-}
+    this.watches = new KindWatches(this, this.reader, limits);
+  }
 
-/** Hears of every key that changes below the root, without values: `pods`, `default/web-1`. */
-export type KeyObserver = (storagePath: string, objectPath: string) => void;
-
-const defaultLimits: CacheLimits = { historyCountMax: 20_000, historyBytesMax: 16 << 20 };
-/** How long a read waits for a revision that has not come yet, as kube-apiserver does. */
-const waitMaxMs = 3_000;
-const retryFeedMs = 500;
-/** Events of one revision that are dealt out in one turn of the event loop. */
-const dealtMax = 200;
-
-interface Waiter {
-  readonly revision: number;
-  readonly resolve: () => void;
-}
-
-export class WatchCaches implements CacheSource {
-  readonly store: KeyValueStore;
-  readonly clock: Clock;
-  readonly layout: KeyLayout;
-  readonly freshness: Freshness;
-  readonly trace: Tracer;
-  readonly slices = new Slices();
-  private readonly limits: CacheLimits;
-  private readonly rootPrefix: string;
-  /** Storage path -> the caches of the versions served from it (nearly always one). */
-  private readonly byPath = new Map<string, WatchCache[]>();
-  private readonly byResource = new Map<string, { row: CachedResource; cache: WatchCache }>();
-  private readonly retired = new WeakSet<CachedResource>();
-  private readonly observers = new Set<KeyObserver>();
-  private tellReached: (revision: number) => void = () => undefined;
-  /** In order of revision. */
-  private waiters: Waiter[] = [];
-  private seen = 0;
-  /** Aborted and replaced when the store turns out to have been restored to an earlier state. */
-  private epoch = new AbortController();
-  private ended: Promise<void> | undefined;
-
-  constructor(
-    store: KeyValueStore,
-    layout: KeyLayout,
-    clock: Clock,
-    trace: Tracer = {},
-    limits: CacheLimits = defaultLimits,
-  ) {
-    this.trace = trace;
-    this.store = store;
-    this.layout = layout;
-    this.clock = clock;
-    this.limits = limits;
-    this.rootPrefix = `${layout.root}/`;
-    this.freshness = new Freshness(store, layout.root);
+  get clock(): Clock {
+    return this.source.clock;
   }
 
   get revision(): number {
-    return this.seen;
+    return Math.max(this.source.revision, this.loadedAt);
   }
 
-  /** A row that has changed (a CRD's) gets a new cache; the old one's watchers are ended. */
-  for(resource: CachedResource): WatchCache {
-    const id = idOf(resource);
-    const known = this.byResource.get(id);
-    if (known?.row === resource) return known.cache;
-    const cache = new WatchCache(this, cachedKind(resource, this.layout), this.limits);
-    // A request that began with a row since replaced reads beside the new row's cache, not in its place.
-    if (this.retired.has(resource)) return cache;
-    const old = this.forget(id);
-    this.byResource.set(id, { row: resource, cache });
-    const path = this.layout.path(resource);
-    this.byPath.set(path, [...(this.byPath.get(path) ?? []), cache]);
-    // Last: whoever followed the old one asks for the new one at once.
-    old?.reset();
-    return cache;
+  get trace(): Tracer {
+    return this.source.trace;
   }
 
-  /** A row that is served no more (a CRD's, replaced or gone): its watches end. */
-  remove(resource: CachedResource): void {
-    this.retired.add(resource);
-    const id = idOf(resource);
-    if (this.byResource.get(id)?.row === resource) this.forget(id)?.reset();
+  get slices(): Slices {
+    return this.source.slices;
   }
 
-  /** Resolves when the caches can be read; they then follow the store until `signal` aborts. */
-  async start(signal: AbortSignal): Promise<void> {
-    this.reach(await this.freshness.revision());
-    this.ended = this.run(signal);
+  /** Watches may begin. */
+  get isLoaded(): boolean {
+    return this.loadedAt > 0 || this.store.standsStill === true;
   }
 
-  /** Hears of each revision that the store comes to; there is one who does. */
-  follow(tellReached: (revision: number) => void): void {
-    this.tellReached = tellReached;
+  get store(): KeyValueStore {
+    return this.source.store;
   }
 
-  observe(observer: KeyObserver): Stop {
-    this.observers.add(observer);
-    return () => this.observers.delete(observer);
+  get watcherCount(): number {
+    return this.watches.size;
   }
 
-  async storeRevision(): Promise<number> {
-    const { seen, epoch } = this;
-    const revision = await this.freshness.revision();
-    // A linearizable read covers every event seen before it, unless etcd was restored in between.
-    if (revision < seen && epoch === this.epoch) {
-      this.epoch = new AbortController();
-      epoch.abort();
-      this.reach(revision);
-      this.resetAll();
+  /** Waits until what `at` and its siblings answer is as fresh as asked. Undefined: it is already. */
+  ready(version: ReadVersion): Promise<void> | undefined {
+    return this.isReady(version) ? undefined : this.becomeReady(version);
+  }
+
+  private isReady(version: ReadVersion): boolean {
+    if (this.store.standsStill === true) return true;
+    if (this.loadedAt === 0) return false;
+    if (version.type === 'any') return true;
+    const revision = version.type === 'fresh' ? this.store.currentRevision : version.revision;
+    return revision !== undefined && revision <= this.revision;
+  }
+
+  private async becomeReady(version: ReadVersion): Promise<void> {
+    if (version.type === 'fresh') {
+      const revision = await this.source.storeRevision();
+      if (revision > this.revision) await this.source.reached(revision);
+    } else if (version.type === 'at-least' && version.revision > this.revision) {
+      await this.source.reached(version.revision);
     }
-    return revision;
+    // A load is void when the feed broke under it.
+    for (let tries = 0; this.loadedAt === 0; tries++) {
+      if (tries >= loadTriesMax) throw serviceUnavailable('the watch cache is being rebuilt');
+      await this.load();
+    }
   }
 
-  async reached(revision: number): Promise<void> {
-    if (revision <= this.seen) return;
-    const isReached = await new Promise<boolean>((resolve) => {
-      const waiter: Waiter = {
-        revision,
-        resolve: () => {
-          cancel();
-          resolve(true);
-        },
+  /** Now, without waiting; undefined also when the kind is not loaded. `path`: `namespace/name` or `name`. */
+  at(path: string): StoredEntry | undefined {
+    return this.entries.get(path);
+  }
+
+  /** Now, without waiting, in key order. */
+  all(namespace?: string): StoredEntry[] {
+    return namespace === undefined || !this.kind.isNamespaced
+      ? this.entries.values()
+      : this.entries.inNamespace(namespace);
+  }
+
+  /** Now, without waiting; no further than `max`. */
+  count(namespace: string | undefined, max: number): number {
+    return this.entries.count(this.kind.isNamespaced ? namespace : undefined, max);
+  }
+
+  async get(path: string, version: ReadVersion): Promise<StoredEntry | undefined> {
+    if (this.store.standsStill === true) return this.read(path);
+    await this.ready(version);
+    return this.entries.get(path);
+  }
+
+  private async read(path: string): Promise<StoredEntry | undefined> {
+    const key = this.kind.prefix + path;
+    const { kvs } = await guarded(this.store.range({ key: encodeKey(key) }));
+    const [kv] = kvs;
+    return kv && this.entry(key, kv.modRevision, kv.value);
+  }
+
+  /** For the informer: every change from now on, in order, starting with the state as it is. */
+  async follow(listener: Listener): Promise<{ entries: StoredEntry[]; stop: Stop }> {
+    if (this.loadedAt === 0) await this.becomeReady({ type: 'any' });
+    this.listeners.add(listener);
+    return { entries: this.all(), stop: () => this.listeners.delete(listener) };
+  }
+
+  /** The result opens the watch; whatever must be refused with a status has been by then. */
+  async prepareWatch(start: WatchStart, options: WatchOptions): Promise<(sink: WatchSink) => Stop> {
+    await this.ready(start.type === 'state' ? start.version : { type: 'any' });
+    return (sink) => {
+      const watcher = this.watches.open(start, options, sink);
+      return () => {
+        watcher.stop();
       };
-      const cancel = this.clock.after(waitMaxMs, () => {
-        this.waiters = this.waiters.filter((other) => other !== waiter);
-        resolve(false);
+    };
+  }
+
+  /** An object of this kind as read from the store. */
+  entry(key: string, revision: number, value: Uint8Array): StoredEntry {
+    return new StoredEntry(this.reader, key, revision, value);
+  }
+
+  tooLarge(asked: number): ApiError {
+    return tooLargeVersion(asked, this.revision);
+  }
+
+  /** A store event at or below the revision the kind was loaded at is already in. */
+  apply(event: WatchEvent, path: string): void {
+    if (this.missed !== undefined) {
+      this.missed.push({ event, path });
+      return;
+    }
+    const { kv, type } = event;
+    if (this.loadedAt === 0 || kv.modRevision <= this.loadedAt) return;
+    const before = this.entries.get(path);
+    let after: StoredEntry | undefined;
+    if (type === 'put') {
+      after = new StoredEntry(this.reader, this.kind.prefix + path, kv.modRevision, kv.value, true);
+      this.entries.set(path, after);
+    } else {
+      if (before === undefined) return;
+      this.entries.delete(path);
+    }
+    if (after !== undefined && before !== undefined && isAnother(event, before, after)) {
+      this.tell(event, path, before, undefined);
+      this.tell(event, path, undefined, after);
+    } else this.tell(event, path, before, after);
+  }
+
+  private tell(
+    { kv }: WatchEvent,
+    path: string,
+    before: StoredEntry | undefined,
+    after: StoredEntry | undefined,
+  ): void {
+    const change = new Change(this.kind.codec, { revision: kv.modRevision, path }, before, after);
+    this.watches.offer(change);
+    for (const listener of this.listeners) listener.changed(change);
+  }
+
+  /** Forgets everything: the feed broke. Watchers are ended, their clients list again. */
+  reset(): void {
+    this.watches.endAll();
+    const known = this.entries;
+    this.entries = new EntryTable();
+    this.loadedAt = 0;
+    this.loading = undefined;
+    this.missed = undefined;
+    const listeners = [...this.listeners];
+    this.listeners.clear();
+    for (const listener of listeners) listener.lost(known);
+  }
+
+  /** Now, without waiting: those that `selects` is to be asked of. */
+  inScope({ namespace, name }: WatchFilter): StoredEntry[] {
+    if (name === undefined) return this.all(namespace);
+    if (this.kind.isNamespaced && namespace === undefined)
+      return this.all().filter((entry) => entry.name === name);
+    const entry = this.at(this.kind.isNamespaced ? `${namespace ?? ''}/${name}` : name);
+    return entry === undefined ? [] : [entry];
+  }
+
+  private load(): Promise<void> {
+    this.loading ??= this.loadAll().finally(() => {
+      this.loading = undefined;
+    });
+    return this.loading;
+  }
+
+  private async loadAll(): Promise<void> {
+    const missed: { event: WatchEvent; path: string }[] = [];
+    this.missed = missed;
+    const entries = new EntryTable();
+    let revision: number;
+    try {
+      revision = await loadKind(this.source.store, this.kind.prefix, (kvs) => {
+        entries.load(kvs.map((kv) => this.entry(decodeKey(kv.key), kv.modRevision, kv.value)));
       });
-      this.addWaiter(waiter);
-    });
-    if (!isReached) throw tooLargeVersion(revision, this.seen);
-  }
-
-  /** Resolves when all who follow the caches have been told of this revision, however long it takes; or nobody is told any more. */
-  async told(revision: number): Promise<void> {
-    if (revision <= this.seen) return;
-    const isTold = new Promise<void>((resolve) => {
-      this.addWaiter({ revision, resolve });
-    });
-    await Promise.race([isTold, this.ended]);
-  }
-
-  private addWaiter(waiter: Waiter): void {
-    let at = this.waiters.length;
-    while (at > 0 && (this.waiters[at - 1]?.revision ?? 0) > waiter.revision) at -= 1;
-    this.waiters.splice(at, 0, waiter);
-  }
-
-  private forget(id: string): WatchCache | undefined {
-    const known = this.byResource.get(id);
-    if (known === undefined) return undefined;
-    this.byResource.delete(id);
-    const path = this.layout.path(known.row);
-    const rest = (this.byPath.get(path) ?? []).filter((cache) => cache !== known.cache);
-    if (rest.length === 0) this.byPath.delete(path);
-    else this.byPath.set(path, rest);
-    return known.cache;
-  }
-
-  private async run(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      let isCompacted = false;
-      const { epoch } = this;
-      try {
-        await this.feed(signal, epoch.signal);
-      } catch (error) {
-        // Compacted under us, or the store is without a leader: start over from now.
-        isCompacted = error instanceof StoreError && error.code === 'compacted';
-      }
-      // storeRevision() has already dropped the caches and set the revision to continue from.
-      if (epoch.signal.aborted && !signal.aborted) continue;
-      if (!isCompacted) {
-        this.resetAll();
-        if (signal.aborted) return;
-        await pause(this.clock, retryFeedMs, signal);
-      }
-      try {
-        this.reach(await this.freshness.revision());
-      } catch {
-        // Not back yet; the next round tries again.
-      }
-      // What was loaded meanwhile has missed what came after it was loaded.
-      this.resetAll();
+    } catch (error) {
+      if (this.missed === missed) this.missed = undefined;
+      throw error;
     }
+    if (this.missed !== missed) return; // reset meanwhile
+    this.missed = undefined;
+    this.entries = entries;
+    this.loadedAt = revision;
+    this.watches.restart(revision);
+    for (const { event, path } of missed) this.apply(event, path);
   }
-
-  private resetAll(): void {
-    for (const { cache } of [...this.byResource.values()]) cache.reset();
-  }
-
-  private async feed(signal: AbortSignal, epoch: AbortSignal): Promise<void> {
-    const key = encodeKey(this.rootPrefix);
-    const query = { key, end: prefixEnd(key), startRevision: this.seen + 1, progress: true };
-    for await (const { events, revision } of this.store.watch(
-      query,
-      AbortSignal.any([signal, epoch]),
-    )) {
-      for (const [at, event] of events.entries()) {
-        // A reset may bring thousands.
-        if (at > 0 && at % dealtMax === 0) await nextTurn();
-        if (epoch.aborted) return;
-        this.deal(event);
-      }
-      if (epoch.aborted) return;
-      this.reach(Math.max(this.seen, revision));
-    }
-  }
-
-  private deal(event: WatchEvent): void {
-    const below = decodeKey(event.kv.key).slice(this.rootPrefix.length);
-    const slash = below.indexOf('/');
-    const second = below.indexOf('/', slash + 1);
-    // A path has one segment (`pods`) or two (`services/specs`, `example.com/widgets`).
-    const depth = second > 0 && this.byPath.has(below.slice(0, second)) ? second : slash;
-    const storagePath = below.slice(0, depth);
-    const path = below.slice(depth + 1);
-    for (const cache of this.byPath.get(storagePath) ?? []) applyTo(cache, event, path);
-    for (const observer of this.observers) observer(storagePath, path);
-  }
-
-  private reach(revision: number): void {
-    if (revision !== this.seen) this.tellReached(revision);
-    this.seen = revision;
-    let due = 0;
-    while (due < this.waiters.length && (this.waiters[due]?.revision ?? 0) <= this.seen) due += 1;
-    if (due > 0) for (const { resolve } of this.waiters.splice(0, due)) resolve();
-  }
-}
-
-/** A value that is no object costs those who follow its kind a new start, and nobody else anything. */
-function applyTo(cache: WatchCache, event: WatchEvent, path: string): void {
-  try {
-    cache.apply(event, path);
-  } catch {
-    cache.reset();
-  }
-}
-
-const idOf = ({ group, version, plural }: CachedResource): string =>
-  `${group}/${version}/${plural}`;
-
-export function codecFor(resource: CachedResource): Codec {
-  const { storage } = resource;
-  return new Codec({
-    kind: resource.kind,
-    apiVersion: apiVersionOf(resource.group, resource.version),
-    storedKind: storage.kind,
-    storedApiVersion: storage.apiVersion,
-    ...storage.conversion,
-    ...(storage.upgrade === undefined ? {} : { upgrade: storage.upgrade }),
-    ...(storage.repair === undefined ? {} : { repair: storage.repair }),
-    ...(storage.fillZeros === undefined ? {} : { fillZeros: storage.fillZeros }),
-    ...(storage.trim === undefined ? {} : { trim: storage.trim }),
-    ...(storage.keepsVersion === undefined ? {} : { keepsVersion: storage.keepsVersion }),
-    ...(storage.completesNew === undefined ? {} : { completesNew: storage.completesNew }),
-    ...(storage.addedBytes === undefined ? {} : { addedBytes: storage.addedBytes }),
-  });
-}
-
-function cachedKind(resource: CachedResource, layout: KeyLayout): WatchCache['kind'] {
-  return {
-    prefix: layout.prefix(resource),
-    codec: codecFor(resource),
-    isNamespaced: resource.scope === 'Namespaced',
-    selectableFields: resource.selectableFields,
-  };
 }

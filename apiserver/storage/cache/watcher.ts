@@ -1,11 +1,11 @@
 // Watcher: one open watch of one client. Live, it sends each change as it happens. While the client has enough, or has
 // not had its initial events yet, it keeps nothing but its place: it goes on from there in the history of its kind, and
 // in the store's when that one has moved on. So a client may be slow at the cost of one place, and misses nothing.
-import { ApiError, gone, internalError } from '../../object/api-error.js';
+import { ApiError, gone, internalError } from '../../apimachinery/api-error.js';
 import type { ReplayVisitor } from '../store-replay.js';
-import type { Slices } from '../slices.js';
-import { UnreadableValue } from '../value-notes.js';
-import { frame, type Change, type History, type Seen } from './history.js';
+import type { Slices } from '../../../runtime/scheduler/work-budget.js';
+import { UnreadableValue } from '../decryption-state.js';
+import { frame, type Change, type History, type Seen } from './event-history.js';
 import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
 import type { Clock, Tracer } from '../../../store/index.js';
 

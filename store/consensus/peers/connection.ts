@@ -11,9 +11,9 @@ import {
   connect as connectTls,
   type PeerCertificate,
 } from 'node:tls';
-import type { Clock } from '../../clock.js';
-import type { TlsRules } from '../../listen.js';
-import { clientTlsOptions, serverNameOf } from '../../tls-options.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { TlsRules } from '../../../runtime/net/listen.js';
+import { clientTlsOptions, serverNameOf } from '../../../runtime/net/tls-options.js';
 
 /** PEM. */
 export interface PeerTls extends TlsRules {

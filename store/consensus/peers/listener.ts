@@ -11,10 +11,10 @@ import {
 } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../../errors.js';
-import { http2ServersOf, withoutGone } from '../../http2.js';
-import { listenTo, type Listening, type ListenParts } from '../../listen.js';
+import { http2ServersOf, withoutGone } from '../../../runtime/net/http2-aborted-streams.js';
+import { listenTo, type Listening, type ListenParts } from '../../../runtime/net/listen.js';
 import type { MemberId, Message } from '../raft/message.js';
-import type { LogIdentity } from '../log/record.js';
+import type { LogIdentity } from '../wal/record.js';
 import type { PeerRequest } from '../peer-request.js';
 import type { TransportHandlers } from '../transport.js';
 import { decodeMessages } from './message-codec.js';
@@ -31,7 +31,7 @@ import {
   type AskAnswer,
   type KnownMembers,
 } from './service.js';
-import { packr } from '../packr.js';
+import { packr } from '../msgpack.js';
 
 export interface ListenerParts extends KnownMembers {
   readonly self: LogIdentity;

@@ -3,9 +3,9 @@
 // room for is lost, and the core is told. A connection that broke or fell silent is given up, and a new one dialled.
 import type { Buffer } from 'node:buffer';
 import type { ClientHttp2Stream } from 'node:http2';
-import type { Clock } from '../../clock.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { MemberId, Message } from '../raft/message.js';
-import type { LogIdentity } from '../log/record.js';
+import type { LogIdentity } from '../wal/record.js';
 import type { SnapshotMessage } from '../transport.js';
 import { CallFailure, Connection, frameOf, unavailable, type PeerTls } from './connection.js';
 import { encodeMessages, sizeOf } from './message-codec.js';

@@ -3,11 +3,11 @@
 // sides name their cluster and themselves; who belongs to another cluster or was removed is refused.
 import type { Server } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
-import type { Clock } from '../../clock.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { StoreError, storeErrorCodes } from '../../errors.js';
-import type { ListenerTls, Listening } from '../../listen.js';
+import type { ListenerTls, Listening } from '../../../runtime/net/listen.js';
 import type { MemberId, Message } from '../raft/message.js';
-import type { LogIdentity } from '../log/record.js';
+import type { LogIdentity } from '../wal/record.js';
 import type { PeerReply, PeerRequest } from '../peer-request.js';
 import type {
   ForwardOutcome,
@@ -19,7 +19,7 @@ import type {
 import { buildServer, listen } from './listener.js';
 import { Connection, type PeerTls } from './connection.js';
 import { PeerLink } from './peer-link.js';
-import { packr } from '../packr.js';
+import { packr } from '../msgpack.js';
 import { methods, outcomes, termHeader, type AskAnswer } from './service.js';
 
 export type { PeerTls } from './connection.js';

@@ -8,7 +8,7 @@ import { status, Metadata, type MethodDefinition, type StatusObject } from '@grp
 import type { Buffer } from 'node:buffer';
 import type { StoreErrorCode } from '../../errors.js';
 import type { MemberId } from '../raft/message.js';
-import type { LogIdentity } from '../log/record.js';
+import type { LogIdentity } from '../wal/record.js';
 import type { PeerReply } from '../peer-request.js';
 import type { ForwardOutcome } from '../transport.js';
 import type { CallFailure } from './connection.js';

@@ -1,5 +1,5 @@
 // One snapshot on its way to another member: its message, then the chunks, as fast as they are taken.
-import type { Clock } from '../../clock.js';
+import type { Clock } from '../../../runtime/clock.js';
 import type { SnapshotMessage } from '../transport.js';
 import { cancelCall, frameOf, type OpenCall } from './connection.js';
 import { encodeMessages } from './message-codec.js';

@@ -1,7 +1,7 @@
 // The follower: takes over the leader's log, and stands for election when it hears no leader (Raft §5.2, §5.3).
 
 import assert from 'node:assert/strict';
-import { ForwardedReads } from './forwarded-reads.js';
+import { ForwardedReads } from './forwarded-read-index.js';
 import type { Core, MessageBody, RoleBehaviour } from './core.js';
 import type { Message, SnapshotMark } from './message.js';
 

@@ -1,7 +1,7 @@
 // The leader: orders proposals, replicates them, and steps down when it can no longer reach a majority.
 
 import assert from 'node:assert/strict';
-import { LeaderReads } from './reads.js';
+import { LeaderReads } from './read-index.js';
 import { noMember } from './message.js';
 import { Replication } from './replication.js';
 import type { Core, RoleBehaviour } from './core.js';

@@ -10,20 +10,20 @@
 // A membership change takes effect when applied, not when appended. Safe because a change is proposed only
 // after the one before was applied by the leader, so whoever holds the second knows (and stores, along with
 // it) that the first is committed, and nobody campaigns with a committed change unapplied.
-// Roles: follower.ts, candidate.ts, leader.ts. Effects: handover.ts. Data: message.ts.
+// Roles: follower.ts, candidate.ts, leader.ts. Effects: ready.ts. Data: message.ts.
 
 import assert from 'node:assert/strict';
 import { Candidate } from './candidate.js';
 import { Core } from './core.js';
 import { Follower } from './follower.js';
-import { Handover } from './handover.js';
+import { Handover } from './ready.js';
 import { Leader } from './leader.js';
 import { encodeConfChange } from './membership.js';
-import { isFromLeader, receptionOf } from './terms.js';
+import { isFromLeader, receptionOf } from './term-check.js';
 import { answerVote, isVoteRequest } from './votes.js';
 import type { Campaign, RoleBehaviour } from './core.js';
 import type { ProposalOutcome } from './leader.js';
-import type { ReplicationState } from './member-log.js';
+import type { ReplicationState } from './progress.js';
 import type {
   ConfChange,
   MemberId,

@@ -1,12 +1,12 @@
 // How the leader brings the logs of the others to its own, and learns what a majority has (Raft §5.3, §5.4.2).
-// What is known of each member: member-log.ts. The other side: follower.ts.
+// What is known of each member: progress.ts. The other side: follower.ts.
 //
 // Nothing here waits for a particular message: appends may be lost, and the answer to any later heartbeat leads to a
 // question that shows what is missing. Only `match` counts for a commit, and it rests on promises about the disk.
 
 import assert from 'node:assert/strict';
 import { CommittedEntryMissing } from './log.js';
-import { MemberLog } from './member-log.js';
+import { MemberLog } from './progress.js';
 import { majority, quorumIndex } from './quorum.js';
 import type { Core } from './core.js';
 import type { MemberId, Message } from './message.js';

@@ -12,13 +12,13 @@
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../../state/state-machine.js';
 import { readApplied } from '../../state/state.js';
-import type { StoredKeys } from '../../state/stored-keys.js';
+import type { StoredKeys } from '../../state/mvcc/index-restore.js';
 import type { SnapshotMark } from '../raft/message.js';
-import { commitFailure } from '../../state/tables/commit-failure.js';
-import { dropRowsAhead } from '../../state/tables/long-commit.js';
-import type { Tables, TableWrite } from '../../state/tables/tables.js';
+import { commitFailure } from '../../backend/commit-failure.js';
+import { dropRowsAhead } from '../../backend/chunked-commit.js';
+import type { Tables, TableWrite } from '../../backend/backend.js';
 import { snapshotRows } from './stream.js';
-import type { TablesHome } from '../tables-home.js';
+import type { TablesHome } from '../backend-storage.js';
 import type { SnapshotMessage } from '../transport.js';
 
 /** A sealed snapshot the core is to be told of. */

@@ -10,7 +10,7 @@ import {
   type TableName,
   type TablesView,
   type TableWrite,
-} from '../../state/tables/tables.js';
+} from '../../backend/backend.js';
 
 const rowHeadBytes = 9;
 const endBytes = 13;

@@ -1,7 +1,7 @@
 // When the leader compacts, and to what, by etcd's two policies. (Kubernetes API servers compact on their own; then this is
 // left off.)
 import assert from 'node:assert/strict';
-import type { Clock } from '../../clock.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
 
 export type AutoCompactionPolicy =

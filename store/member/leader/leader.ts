@@ -4,10 +4,10 @@
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import { StoreError } from '../../errors.js';
 import type { Lease } from '../../kv.js';
-import { keyBytes } from '../../state/tables/sorted-map.js';
-import type { SharedParts } from '../parts.js';
+import { keyBytes } from '../../backend/sorted-map.js';
+import type { SharedParts } from '../member-deps.js';
 import { startAutoCompaction } from './auto-compaction.js';
-import { LeaseKeeper } from './leases.js';
+import { LeaseKeeper } from './lease-expiry.js';
 import { MembershipChanges } from './membership-changes.js';
 
 export class Leader {

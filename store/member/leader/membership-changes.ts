@@ -5,7 +5,7 @@ import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import type { ConfChange } from '../../consensus/raft/message.js';
 import { StoreError } from '../../errors.js';
 import { encodeMember } from '../../state/members.js';
-import type { SharedParts } from '../parts.js';
+import type { SharedParts } from '../member-deps.js';
 import { checkAdd, checkPromote, checkRemove, type Health } from './reconfiguration.js';
 
 const noContext = new Uint8Array(0);

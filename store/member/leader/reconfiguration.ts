@@ -1,7 +1,7 @@
 // When members may come, go and vote (etcd's --strict-reconfig-check): a change must never cost the cluster its quorum. Each change is judged
 // by the voters that there will be: enough of them must have started, and enough of them must be up.
 import { StoreError, type StoreErrorCode } from '../../errors.js';
-import type { MemberInfo } from '../../node.js';
+import type { MemberInfo } from '../../member-api.js';
 
 /** As the leader, who asks, sees it. */
 export interface Health {

@@ -1,10 +1,10 @@
 // A write that comes while the store is away fails, and nothing beside it: a question whose answer nobody takes ends the server.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { whenBound } from '../../../apiserver/admission/policies/bound-policies.js';
+import { whenBound } from '../../../apiserver/admission/policies/binding-dispatcher.js';
 import { readBinding } from '../../../apiserver/admission/policies/policy.js';
-import { Registrations } from '../../../apiserver/admission/registrations.js';
+import { Registrations } from '../../../apiserver/admission/configuration-cache.js';
 import { Interruption } from '../../support/interrupted-store.js';
-import { Desk } from '../rest/desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const interruption = new Interruption();
 let desk: Desk;

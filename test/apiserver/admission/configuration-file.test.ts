@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { readSettings } from '../../../apiserver/admission/pod-security/settings.js';
-import { readLimited } from '../../../apiserver/admission/quota/limited.js';
-import { readPluginConfigurations } from '../../../apiserver/cluster/admission-configuration.js';
-import { readPrograms } from '../../../apiserver/cluster/admission-programs.js';
+import { readSettings } from '../../../apiserver/admission/plugins/pod-security/settings.js';
+import { readLimited } from '../../../apiserver/admission/plugins/resource-quota/limited-resources.js';
+import { readPluginConfigurations } from '../../../apiserver/server/admission/config-file.js';
+import { readPrograms } from '../../../apiserver/server/admission/webhook-credentials.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
 afterAll(() => {

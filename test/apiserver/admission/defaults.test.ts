@@ -1,6 +1,6 @@
 // What new objects get, and what is refused, by the plugins that a real API server runs by default.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });

@@ -1,6 +1,6 @@
 // More quotas in a namespace than a transaction can change.
 import { afterAll, beforeAll, beforeEach, it } from '@jest/globals';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });

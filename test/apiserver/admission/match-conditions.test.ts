@@ -1,7 +1,7 @@
 // What a webhook or a policy asks before it is meant.
 import { expect, it } from '@jest/globals';
 import { holdConditions } from '../../../apiserver/admission/match-conditions.js';
-import { compile } from '../../../apiserver/cel/kubernetes.js';
+import { compile } from '../../../apiserver/cel/environment.js';
 
 it('are not judged any more for who has left', async () => {
   const expression = '[1, 2, 3].all(a, a > 0)';

@@ -1,6 +1,6 @@
 // What a kubelet may write, with the plugin NodeRestriction.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 import { start } from '../../support/cluster-in-process.js';
 

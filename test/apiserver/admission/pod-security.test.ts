@@ -6,9 +6,9 @@ import {
   standardText,
   violations,
   type Level,
-} from '../../../apiserver/admission/pod-security/levels.js';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { atOnce } from '../../../apiserver/object/steps.js';
+} from '../../../apiserver/admission/plugins/pod-security/levels.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { atOnce } from '../../../apiserver/apimachinery/incremental.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const file = new URL('../../../../test/apiserver/admission/pod-security.json', import.meta.url);

@@ -1,8 +1,8 @@
 // What a Pod uses of a quota while it is resized, started and deleted.
 import { expect, it } from '@jest/globals';
-import { podUsage } from '../../../apiserver/admission/quota/pod-usage.js';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
-import { formatQuantity } from '../../../apiserver/object/quantity.js';
+import { podUsage } from '../../../apiserver/admission/plugins/resource-quota/pod-usage.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { formatQuantity } from '../../../apiserver/apimachinery/quantity.js';
 
 const nowMs = Date.UTC(2026, 0, 1);
 const container = (name: string, cpu: string, more: object = {}) => ({

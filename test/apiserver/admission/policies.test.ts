@@ -1,9 +1,9 @@
 // Admission policies: expressions that refuse, warn or change.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
-import { integer } from '../../../apiserver/kinds/rules/fields.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { until } from '../../../apiserver/testing/until.js';
+import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { until } from '../../../apiserver/testing/wait-for.js';
 
 let cluster: Cluster;
 beforeAll(async () => {

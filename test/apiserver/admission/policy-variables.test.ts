@@ -1,9 +1,9 @@
 // What the expressions of a policy know of its variables and of the objects that it is for, when it is written.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
-import { integer } from '../../../apiserver/kinds/rules/fields.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { until } from '../../../apiserver/testing/until.js';
+import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { until } from '../../../apiserver/testing/wait-for.js';
 
 let cluster: Cluster;
 beforeAll(async () => {

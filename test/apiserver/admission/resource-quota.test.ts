@@ -1,7 +1,7 @@
 // Quotas let pass what they say and nothing more, however many come at once, and give back what is no longer used.
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });

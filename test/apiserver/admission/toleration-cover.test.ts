@@ -5,8 +5,8 @@ import {
   covers,
   reachReader,
   withoutCovered,
-} from '../../../apiserver/admission/optional/toleration-cover.js';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+} from '../../../apiserver/admission/plugins/optional/toleration-superset.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 
 /** `key`, then `=value` (Equal) or `~value` (no operator), the effect, the seconds. */
 function toleration(short: string): JsonObject {

@@ -1,7 +1,7 @@
 // Which answers of webhooks are none to what was asked, and what is said of them.
 import { describe, expect, it } from '@jest/globals';
-import { readVerdict, reviewOf } from '../../../apiserver/admission/webhooks/review.js';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import { readVerdict, reviewOf } from '../../../apiserver/admission/webhooks/admission-review.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 
 const review = (response: JsonObject, more: JsonObject = {}): JsonObject => ({
   apiVersion: 'admission.k8s.io/v1',

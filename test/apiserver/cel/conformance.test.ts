@@ -3,22 +3,22 @@ import { tests as checking } from '@bufbuild/cel-spec/testdata/checking.js';
 import { tests as conformance } from '@bufbuild/cel-spec/testdata/conformance.js';
 import { tests as parsing } from '@bufbuild/cel-spec/testdata/parsing.js';
 import { describe, expect, it } from '@jest/globals';
-import type { Checked } from '../../../apiserver/cel/check/checked.js';
-import { check } from '../../../apiserver/cel/check/checker.js';
+import type { Checked } from '../../../apiserver/cel/checker/checked-ast.js';
+import { check } from '../../../apiserver/cel/checker/checker.js';
 import {
   functionsOf,
   type Environment,
   type Library,
-} from '../../../apiserver/cel/check/declarations.js';
-import { shownType, type Type } from '../../../apiserver/cel/check/types.js';
+} from '../../../apiserver/cel/checker/declarations.js';
+import { shownType, type Type } from '../../../apiserver/cel/checker/types.js';
 import * as libraries from '../../../apiserver/cel/library/index.js';
-import { equal } from '../../../apiserver/cel/run/equal.js';
-import { Failure } from '../../../apiserver/cel/run/failure.js';
-import { Paused } from '../../../apiserver/cel/run/frame.js';
-import { Program } from '../../../apiserver/cel/run/program.js';
-import { Resumable } from '../../../apiserver/cel/run/resumable.js';
-import { parse } from '../../../apiserver/cel/syntax/parser.js';
-import { Source } from '../../../apiserver/cel/syntax/source.js';
+import { equal } from '../../../apiserver/cel/interpreter/equality.js';
+import { Failure } from '../../../apiserver/cel/interpreter/error-value.js';
+import { Paused } from '../../../apiserver/cel/interpreter/frame.js';
+import { Program } from '../../../apiserver/cel/interpreter/program.js';
+import { Resumable } from '../../../apiserver/cel/interpreter/resumable.js';
+import { parse } from '../../../apiserver/cel/parser/parser.js';
+import { Source } from '../../../apiserver/cel/parser/source.js';
 import { NotOurs, namedType, typeOfWritten, valueOf } from './spec-values.js';
 
 type Written = Readonly<Record<string, unknown>>;

@@ -1,9 +1,9 @@
 // What expressions cost at most, as kube-apiserver 1.36 estimates them: in cel-go's units.
 import { expect, it } from '@jest/globals';
-import { compile } from '../../../apiserver/cel/kubernetes.js';
-import { types } from '../../../apiserver/cel/check/types.js';
+import { compile } from '../../../apiserver/cel/environment.js';
+import { types } from '../../../apiserver/cel/checker/types.js';
 import { schemaType } from '../../../apiserver/cel/schema/schema-type.js';
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 
 const text = (maxLength: number): SchemaNode => ({ type: 'string', maxLength });
 const list = (maxItems: number, items: SchemaNode): SchemaNode => ({

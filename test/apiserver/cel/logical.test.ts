@@ -1,7 +1,7 @@
 // Rows of `||` and `&&`, which may be as long as an expression can be.
 import { expect, it } from '@jest/globals';
-import { types } from '../../../apiserver/cel/check/types.js';
-import { compile, evaluate } from '../../../apiserver/cel/kubernetes.js';
+import { types } from '../../../apiserver/cel/checker/types.js';
+import { compile, evaluate } from '../../../apiserver/cel/environment.js';
 
 function resultOf(text: string): unknown {
   const steps = evaluate(compile(text, { variables: { b: types.bool } }).begin({ b: false }));

@@ -1,9 +1,9 @@
 // What expressions see a schema as, with the sizes that costs are estimated by.
 import { describe, expect, it } from '@jest/globals';
-import { shownType, types, type Type } from '../../../apiserver/cel/check/types.js';
-import { compile } from '../../../apiserver/cel/kubernetes.js';
+import { shownType, types, type Type } from '../../../apiserver/cel/checker/types.js';
+import { compile } from '../../../apiserver/cel/environment.js';
 import { schemaType } from '../../../apiserver/cel/schema/schema-type.js';
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 
 const text: SchemaNode = { type: 'string' };
 const listOf = (items: SchemaNode, more: SchemaNode = {}): SchemaNode => ({

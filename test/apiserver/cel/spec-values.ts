@@ -6,11 +6,11 @@ import {
   types,
   typeOf,
   type Type,
-} from '../../../apiserver/cel/check/types.js';
-import { Entries, Items, keyText } from '../../../apiserver/cel/run/collections.js';
-import { Failure } from '../../../apiserver/cel/run/failure.js';
-import { parseDuration, parseTimestamp } from '../../../apiserver/cel/run/times.js';
-import { TypeValue, Uint, type Value } from '../../../apiserver/cel/run/values.js';
+} from '../../../apiserver/cel/checker/types.js';
+import { Entries, Items, keyText } from '../../../apiserver/cel/interpreter/collections.js';
+import { Failure } from '../../../apiserver/cel/interpreter/error-value.js';
+import { parseDuration, parseTimestamp } from '../../../apiserver/cel/interpreter/time-parsing.js';
+import { TypeValue, Uint, type Value } from '../../../apiserver/cel/interpreter/values.js';
 
 /** A case is about something that Kubernetes does not enable. */
 export class NotOurs extends Error {}

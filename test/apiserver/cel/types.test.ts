@@ -1,7 +1,7 @@
 // What expressions come to, and what does not fit, as Kubernetes 1.36 tells it.
 import { describe, expect, it } from '@jest/globals';
-import { listOf, mapOf, types } from '../../../apiserver/cel/check/types.js';
-import { compile, CompileError } from '../../../apiserver/cel/kubernetes.js';
+import { listOf, mapOf, types } from '../../../apiserver/cel/checker/types.js';
+import { compile, CompileError } from '../../../apiserver/cel/environment.js';
 
 const variables = {
   self: types.dyn,

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { Chronicle } from '../../../apiserver/console/chronicle.js';
+import { Chronicle } from '../../../apiserver/console/event-buffer.js';
 import { EventStream } from '../../../apiserver/console/event-stream.js';
-import type { Fact } from '../../../apiserver/console/story.js';
+import type { Fact } from '../../../apiserver/console/events.js';
 import { Viewer } from './viewer.js';
 
 const chronicle = new Chronicle();

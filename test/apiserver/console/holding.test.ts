@@ -2,8 +2,8 @@
 import type { ClientRequest } from 'node:http';
 import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { OpenedConsole } from '../../../apiserver/cluster/serving/console.js';
-import type { Gate } from '../../../apiserver/console/story.js';
+import type { OpenedConsole } from '../../../apiserver/server/serving/console.js';
+import type { Gate } from '../../../apiserver/console/events.js';
 import { Obstacles, systemClock } from '../../../store/index.js';
 import { configmap, configmaps, TestServer, type Answer } from '../../support/running-server.js';
 import { ManualClock } from '../../store/state/manual-clock.js';

@@ -1,7 +1,7 @@
 // What becomes of holds and faults when nobody looks at the page any more, on a store without an API.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { ConsoleServer } from '../../../apiserver/console/console-server.js';
-import { LocalLink } from '../../../apiserver/console/link.js';
+import { LocalLink } from '../../../apiserver/console/member-link.js';
 import { holdMsMax, Obstacles, Trace } from '../../../store/index.js';
 import { startStore, type Store } from '../../../store/start-store.js';
 import { ManualClock } from '../../store/state/manual-clock.js';

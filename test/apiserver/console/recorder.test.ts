@@ -1,7 +1,7 @@
 // What the page is told of a busy server.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Recorder } from '../../../apiserver/console/recorder.js';
-import type { Fact } from '../../../apiserver/console/story.js';
+import type { Fact } from '../../../apiserver/console/events.js';
 import { Trace } from '../../../store/index.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 import { ManualClock } from '../../store/state/manual-clock.js';

@@ -1,6 +1,6 @@
 // Viewer: a browser without a picture: opens the printed link, keeps its cookie, reads the stream, gives orders.
 import { request, type IncomingMessage } from 'node:http';
-import type { Fact, Order } from '../../../apiserver/console/story.js';
+import type { Fact, Order } from '../../../apiserver/console/events.js';
 
 export interface PageAnswer {
   readonly code: number;

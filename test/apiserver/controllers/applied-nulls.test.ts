@@ -1,7 +1,7 @@
 // What applying `field: null` does to a custom resource. (To clear a field is to leave it out.)
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import type { Ask } from '../rest/desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Ask } from '../../support/rest-fixture.js';
 import { CustomDesk, definition, specOf } from './definitions.js';
 
 const types: Readonly<Record<string, readonly [JsonObject, JsonObject | string | string[]]>> = {

@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { publishAddress } from '../../../apiserver/bootstrap/kubernetes-service.js';
-import { startControllers } from '../../../apiserver/controllers/controllers.js';
-import { Desk } from '../rest/desk.js';
+import { startControllers } from '../../../apiserver/controllers/registry.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 let desk: Desk;
 beforeEach(async () => {

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import {
   changeRequest,
   withCondition,
-} from '../../../apiserver/controllers/certificates/requests.js';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
-import { tagged, text } from '../../../apiserver/pki/der.js';
-import { readCertificateRequest } from '../../../apiserver/pki/certificate-request.js';
+} from '../../../apiserver/controllers/certificates/csr-helpers.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { tagged, text } from '../../../apiserver/pki/der-writer.js';
+import { readCertificateRequest } from '../../../apiserver/pki/csr.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 import { certificateRequest } from '../../support/certificate-request.js';
 

@@ -1,7 +1,7 @@
 // Definitions of custom resources: their names, versions and end, as a client below HTTP sees them.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { Discovery } from '../../../apiserver/http/documents/discovery.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Discovery } from '../../../apiserver/http/endpoints/discovery.js';
 import { conditionOf, CustomDesk, definition, definitions, isTrue, specOf } from './definitions.js';
 
 let desk: CustomDesk;
@@ -162,7 +162,7 @@ describe('a definition', () => {
     catalog.remove('example.com', 'widgets');
     types.delete('com.example.v1.Widget');
     const { serveDefinitions } =
-      await import('../../../apiserver/controllers/definitions/serve-definitions.js');
+      await import('../../../apiserver/controllers/crd/crd-serving.js');
     await serveDefinitions(desk.deps, desk.signal);
     expect((await desk.create(desk.widget('a', { size: 1 }))).metadata.uid).toBeDefined();
   });

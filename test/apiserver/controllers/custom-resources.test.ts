@@ -1,6 +1,6 @@
 // Custom resources from creation to deletion, as a client below HTTP sees them.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { CustomDesk, definition, specOf } from './definitions.js';
 
 let desk: CustomDesk;

@@ -1,7 +1,7 @@
 // /scale of custom resources: the replicas are where the definition says.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import type { Ask } from '../rest/desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Ask } from '../../support/rest-fixture.js';
 import { CustomDesk, definition, specOf } from './definitions.js';
 
 const scale = {

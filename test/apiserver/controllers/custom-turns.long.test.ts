@@ -1,6 +1,6 @@
-// Large custom resources give way, as what is built in does (rest/turns.test.ts).
+// Large custom resources give way, as what is built in does (test/apiserver/rest/write-yielder.test.ts).
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { turnsUntil } from '../rest/turns.js';
 import { CustomDesk, definition } from './definitions.js';

@@ -1,6 +1,6 @@
 // Versions of a custom resource: one stored object, read by the schema of each, and repaired on the way.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { CustomDesk, definition, specOf, type VersionSketch } from './definitions.js';
 
 let desk: CustomDesk;

@@ -1,7 +1,7 @@
 // An object as deep as a request may be. Its managedFields are deeper still.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { jsonDepthMax } from '../../../apiserver/object/json.js';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import { jsonDepthMax } from '../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { CustomDesk, definition } from './definitions.js';
 
 let desk: CustomDesk;

@@ -1,7 +1,7 @@
 // Requests for custom resources beside the deletion of their definition.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { ownControllers, startControllers } from '../../../apiserver/controllers/controllers.js';
-import { ApiError } from '../../../apiserver/object/api-error.js';
+import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { prefixEnd } from '../../../store/index.js';
 import { distant } from '../../support/distant-store.js';
 import { conditionOf, CustomDesk, definition, definitions, isTrue, specOf } from './definitions.js';

@@ -1,9 +1,9 @@
 // A desk that serves custom resources, and definitions to give it.
 import { setImmediate as turn } from 'node:timers/promises';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { ownControllers, startControllers } from '../../../apiserver/controllers/controllers.js';
-import { serveDefinitions } from '../../../apiserver/controllers/definitions/serve-definitions.js';
-import { Desk, type Answer, type Ask } from '../rest/desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
+import { serveDefinitions } from '../../../apiserver/controllers/crd/crd-serving.js';
+import { Desk, type Answer, type Ask } from '../../support/rest-fixture.js';
 
 export const definitions = {
   group: 'apiextensions.k8s.io',

@@ -2,10 +2,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
-import { startControllers } from '../../../apiserver/controllers/controllers.js';
+import { startControllers } from '../../../apiserver/controllers/registry.js';
 import type { KeyValueStore, PutOp, Txn } from '../../../store/index.js';
 import { distant } from '../../support/distant-store.js';
-import type { Ask } from '../rest/desk.js';
+import type { Ask } from '../../support/rest-fixture.js';
 import { CustomDesk, definition, definitions } from './definitions.js';
 
 let desk: CustomDesk;

@@ -1,10 +1,10 @@
 // The flow schemas and priority levels of every cluster: kept as they should be, and honest about the level they lead to.
 import { expect, it } from '@jest/globals';
 import type { KubeObject, LocalClient } from '../../../apiserver/index.js';
-import { integer } from '../../../apiserver/kinds/rules/fields.js';
-import { until, untilGone } from '../../../apiserver/testing/until.js';
+import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
+import { until, untilGone } from '../../../apiserver/testing/wait-for.js';
 import { start } from '../../support/cluster-in-process.js';
-import { PatientClock } from '../../support/patient-clock.js';
+import { PatientClock } from '../../support/deferred-timer-clock.js';
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
 const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';

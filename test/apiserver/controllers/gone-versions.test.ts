@@ -1,7 +1,7 @@
 // Owners of fields who wrote in a version that the definition no longer has: an apply is told so, and an update forgets them.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import type { Ask } from '../rest/desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Ask } from '../../support/rest-fixture.js';
 import { CustomDesk, definition, specOf } from './definitions.js';
 
 let desk: CustomDesk;

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import {
   judgeOwners,
   type Owner,
-} from '../../../apiserver/controllers/garbage-collector/judgement.js';
+} from '../../../apiserver/controllers/garbage-collector/classify-owners.js';
 
 const there = new Map<string, Owner | 'unknown'>([
   ['stays', { uid: 'stays', isGoing: false }],

@@ -1,8 +1,8 @@
 // Large deletions: many objects at a time, never more than a bound, and one pass over them.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { startControllers } from '../../../apiserver/controllers/controllers.js';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
-import { parallelMax, Slices } from '../../../apiserver/storage/slices.js';
+import { startControllers } from '../../../apiserver/controllers/registry.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { parallelMax, Slices } from '../../../runtime/scheduler/work-budget.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import { distant } from '../../support/distant-store.js';
 import { CustomDesk, definition, definitions } from './definitions.js';

@@ -1,13 +1,13 @@
 // Creates beside the deletion of their namespace: what was acknowledged is never left in a namespace that is gone.
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
-import { startControllers } from '../../../apiserver/controllers/controllers.js';
-import { ApiError } from '../../../apiserver/object/api-error.js';
+import { startControllers } from '../../../apiserver/controllers/registry.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { connectEtcd, type KeyValueStore } from '../../../store/index.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { distant } from '../../support/distant-store.js';
 import { EtcdProcess } from '../../support/etcd-process.js';
-import { Desk } from '../rest/desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const namespaces = { resource: 'namespaces' };
 const writers = 4;

@@ -1,6 +1,6 @@
 // Definitions that this server would refuse, but finds in the store of an older one.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { conditionOf, CustomDesk, definition, isTrue } from './definitions.js';
 
 let desk: CustomDesk;

@@ -1,7 +1,7 @@
 // Ranges of cluster IPs that come and go.
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/index.js';
-import { until, untilGone } from '../../../apiserver/testing/until.js';
+import { until, untilGone } from '../../../apiserver/testing/wait-for.js';
 import { start } from '../../support/cluster-in-process.js';
 
 const range = (name: string, ...cidrs: string[]) => ({

@@ -2,7 +2,7 @@
 // StorageVersionMigration asks for it.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type KubeObject } from '../../../apiserver/index.js';
-import { until } from '../../../apiserver/testing/until.js';
+import { until } from '../../../apiserver/testing/wait-for.js';
 import {
   host,
   hostDefinition,

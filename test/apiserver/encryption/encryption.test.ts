@@ -2,9 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startServer } from '../../../apiserver/cluster/server.js';
+import { startServer } from '../../../apiserver/server/server.js';
 import { parseFlags } from '../../../apiserver/flags/config.js';
-import { PatientClock } from '../../support/patient-clock.js';
+import { PatientClock } from '../../support/deferred-timer-clock.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 
 const secretOf = (letter: string): string => Buffer.alloc(32, letter).toString('base64');

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
-import { stableVersions } from '../../../apiserver/flags/api-switches.js';
+import { stableVersions } from '../../../apiserver/flags/runtime-config.js';
 import { flags, parseFlags, UsageError } from '../../../apiserver/flags/config.js';
-import { describeGroups, groupsOf } from '../../../apiserver/flags/flag-help.js';
+import { describeGroups, groupsOf } from '../../../apiserver/flags/parser/help.js';
 
 const mistake = (argv: readonly string[], env = {}): string => {
   try {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseArguments } from '../../../apiserver/flags/flag-table.js';
+import { parseArguments } from '../../../apiserver/flags/parser/parse.js';
 import { flags } from '../../../apiserver/flags/server-flags.js';
 import { usedFlags as etcdFlags } from '../../../cli/etcd/flags.js';
 import { kubeApiserverFlags } from '../../../cli/kube-apiserver/flags.js';
-import { flagsOfVerbs } from '../../../cli/snapshot-flags.js';
+import { flagsOfVerbs } from '../../../cli/commands/snapshot-flags.js';
 
 const parse = (table, name: string, ...values: string[]) =>
   parseArguments(

@@ -6,8 +6,8 @@ import { TLSSocket } from 'node:tls';
 import { expect, it } from '@jest/globals';
 import { AuditLog } from '../../../apiserver/http/audit/audit-log.js';
 import { auditPolicyOf, defaultPolicy } from '../../../apiserver/http/audit/policy.js';
-import { Call } from '../../../apiserver/http/call.js';
-import { audit } from '../../../apiserver/http/stages/audit.js';
+import { Call } from '../../../apiserver/http/request-context.js';
+import { audit } from '../../../apiserver/http/filters/audit.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 interface Event {

@@ -4,7 +4,7 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parseAuditPolicy } from '../../../apiserver/http/audit/policy.js';
-import { parseRequestInfo } from '../../../apiserver/http/stages/request-info.js';
+import { parseRequestInfo } from '../../../apiserver/http/filters/request-info.js';
 import { configmaps, TestServer } from '../../support/running-server.js';
 import { startWebhook } from '../../support/webhook-server.js';
 

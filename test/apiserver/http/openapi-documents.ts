@@ -1,13 +1,13 @@
 // Documents of a catalog with one more kind, Widget.
-import type { DocumentReply } from '../../../apiserver/http/documents/cached-document.js';
-import { OpenApiV2 } from '../../../apiserver/http/documents/openapi-v2.js';
-import { OpenApiV3 } from '../../../apiserver/http/documents/openapi-v3.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in.js';
-import { Catalog } from '../../../apiserver/kinds/catalog.js';
-import { Descriptions } from '../../../apiserver/types/descriptions.js';
+import type { DocumentReply } from '../../../apiserver/http/response/cached-document.js';
+import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
+import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
+import { Catalog } from '../../../apiserver/kinds/resource-registry.js';
+import { Descriptions } from '../../../apiserver/schema/field-descriptions.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
-import { loadBuiltInTypes, type TypeRegistry } from '../../../apiserver/types/openapi.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+import { loadBuiltInTypes, type TypeRegistry } from '../../../apiserver/schema/type-registry.js';
 import { kinds } from '../../support/kinds.js';
 
 export type Tree = { [name: string]: Tree } & Tree[] & string;

@@ -1,9 +1,9 @@
 // The OpenAPI v3 documents, and what both versions do with large definitions.
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { OpenApiV2 } from '../../../apiserver/http/documents/openapi-v2.js';
-import { OpenApiV3 } from '../../../apiserver/http/documents/openapi-v3.js';
-import { Descriptions } from '../../../apiserver/types/descriptions.js';
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
+import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
+import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
+import { Descriptions } from '../../../apiserver/schema/field-descriptions.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import {
   catalog,
   read,

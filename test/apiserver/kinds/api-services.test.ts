@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { localApiServices } from '../../../apiserver/kinds/api-service/served-groups.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in.js';
-import { Catalog } from '../../../apiserver/kinds/catalog.js';
+import { localApiServices } from '../../../apiserver/kinds/apiregistration/local-api-services.js';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
+import { Catalog } from '../../../apiserver/kinds/resource-registry.js';
 import { kinds } from '../../support/kinds.js';
 
 const now = '2026-01-01T00:00:00Z';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { type Case, objectOf } from './support.js';
 
 const policy = 'spec.devices[0].capacity[m].requestPolicy';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in.js';
-import { qualifiedName } from '../../../apiserver/object/api-error.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
+import { qualifiedName } from '../../../apiserver/apimachinery/api-error.js';
 import { kinds } from '../../support/kinds.js';
 
 const rows = builtInResources(kinds);

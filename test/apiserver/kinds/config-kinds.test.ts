@@ -1,6 +1,6 @@
 // ConfigMaps and Secrets: what they hold, and what may change.
 import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/object/json.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
   type Change,
   created,

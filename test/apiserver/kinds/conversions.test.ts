@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { eventFromStored, eventToStored } from '../../../apiserver/kinds/event/conversion.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { eventFromStored, eventToStored } from '../../../apiserver/kinds/core/event/conversion.js';
 import {
   scalerToStored,
   scalerToV1,
-} from '../../../apiserver/kinds/horizontal-pod-autoscaler/v1.js';
+} from '../../../apiserver/kinds/autoscaling/v1-conversion.js';
 
 const scaler = (spec: JsonObject, status?: JsonObject): KubeObject => ({
   apiVersion: 'autoscaling/v2',

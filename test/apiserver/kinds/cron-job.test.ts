@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../apiserver/object/kube-object.js';
-import { scheduleProblem } from '../../../apiserver/kinds/cron-job/schedule.js';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { scheduleProblem } from '../../../apiserver/kinds/batch/cron-job/schedule.js';
 import { created, createErrors, expectErrors, objectOf, strategyOf } from './support.js';
 
 const once: JsonObject = {

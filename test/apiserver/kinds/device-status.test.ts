@@ -1,6 +1,6 @@
 // What the status of a ResourceClaim may say of the devices that it was given, in the words of a real kube-apiserver.
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { created, lines, objectOf, strategyOf } from './support.js';
 
 const strategy = strategyOf('resourceclaims.resource.k8s.io');

@@ -1,8 +1,8 @@
 // A body has room for half a million `{}`. What each of them costs is bounded before they are looked at one by one.
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { placementWarnings } from '../../../apiserver/kinds/pod/placement-warnings.js';
-import { warningsMax } from '../../../apiserver/kinds/pod/port-warnings.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { placementWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
+import { warningsMax } from '../../../apiserver/kinds/core/pod/port-warnings.js';
 import { objectOf, strategyOf } from './support.js';
 
 const items = (count: number): JsonObject[] => Array.from({ length: count }, () => ({}));

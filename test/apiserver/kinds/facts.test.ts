@@ -1,7 +1,7 @@
 // The table language of kinds: what each of its words says of a field.
 import { describe, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../apiserver/object/kube-object.js';
-import { notBoth, oneField } from '../../../apiserver/kinds/rules/choices.js';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { notBoth, oneField } from '../../../apiserver/kinds/validation/union-validators.js';
 import {
   type Fact,
   facts,
@@ -15,15 +15,15 @@ import {
   shownAs,
   struct,
   unique,
-} from '../../../apiserver/kinds/rules/facts.js';
-import { Place } from '../../../apiserver/kinds/rules/place.js';
+} from '../../../apiserver/kinds/validation/validators.js';
+import { Place } from '../../../apiserver/kinds/validation/validation-context.js';
 import {
   atLeast,
   itemsMax,
   notNegative,
   oneOf,
   portNumber,
-} from '../../../apiserver/kinds/rules/values.js';
+} from '../../../apiserver/kinds/validation/value-validators.js';
 import { lines, objectOf } from './support.js';
 
 function said(type: Fact, value: Json): string[] {

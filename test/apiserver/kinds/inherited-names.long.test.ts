@@ -1,15 +1,15 @@
 // Names that every JavaScript object inherits are ordinary text to a client: as the value of any field and as a key of any
 // map they are answered as a word of the same letters is that nothing inherits.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ApiError } from '../../../apiserver/object/api-error.js';
-import { setKey } from '../../../apiserver/object/json-key.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apiserver/object/kube-object.js';
-import type { Type } from '../../../apiserver/object/type.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { setKey } from '../../../apiserver/apimachinery/json/keys.js';
+import { isJsonObject, type Json, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { typeOf } from '../../../apiserver/types/compile-type.js';
-import { kubernetesTypes } from '../../../apiserver/types/openapi.js';
+import { typeOf } from '../../../apiserver/schema/compile-type.js';
+import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
 import { everyKind, type KindCase } from '../../support/every-kind.js';
-import { Desk, parse, type Ask } from '../rest/desk.js';
+import { Desk, parse, type Ask } from '../../support/rest-fixture.js';
 
 /** Each with its ordinary twin: the same characters where rules for names look at them. */
 const twins = [

@@ -1,7 +1,7 @@
 // The status of a Job, as its controller, one of another maker, or a test writes it.
 import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/object/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { created, lines, objectOf, set, strategyOf } from './support.js';
 
 const jobs = strategyOf('jobs.batch');

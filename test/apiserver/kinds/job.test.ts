@@ -1,7 +1,7 @@
 // A Job's defaults, labels and rules.
 import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/object/json.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   type Change,
   created,

@@ -2,9 +2,9 @@
 // objects that write down what they are asked for and do not have.
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { builtInResources } from '../../../apiserver/kinds/built-in.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { kinds } from '../../support/kinds.js';
 
 /** Kinds that share a table, and fields that only the others have. */

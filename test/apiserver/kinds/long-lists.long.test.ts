@@ -1,14 +1,14 @@
 // Lists as long as a body allows are checked in one pass. Compared each with each, one of these takes minutes.
 import { describe, expect, it } from '@jest/globals';
-import { violationsMax } from '../../../apiserver/object/field-error.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { validateObjectMetaUpdate } from '../../../apiserver/object/metadata.js';
-import { parseLabelSelector } from '../../../apiserver/object/selectors.js';
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
-import { keywordErrors } from '../../../apiserver/types/custom/structural-keywords.js';
-import { qosClassOf } from '../../../apiserver/kinds/pod/pod-resources.js';
-import { stampConditions } from '../../../apiserver/kinds/certificate-signing-request.js';
-import { claimsOf } from '../../../apiserver/kinds/service/allocation.js';
+import { violationsMax } from '../../../apiserver/apimachinery/validation/field-error.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { validateObjectMetaUpdate } from '../../../apiserver/apimachinery/validation/object-meta.js';
+import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+import { keywordErrors } from '../../../apiserver/schema/structural/structural-keywords.js';
+import { qosClassOf } from '../../../apiserver/kinds/core/pod/pod-resources.js';
+import { stampConditions } from '../../../apiserver/kinds/certificates/certificate-signing-request.js';
+import { claimsOf } from '../../../apiserver/kinds/core/service/allocation.js';
 import { kinds } from '../../support/kinds.js';
 import { contextOf } from './support.js';
 

@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { ApiError } from '../../../apiserver/object/api-error.js';
-import { cloneJson } from '../../../apiserver/object/json.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { clusterCases } from './cluster-rules.js';
 import { namespacedCases } from './namespaced-rules.js';
 import { kinds } from '../../support/kinds.js';

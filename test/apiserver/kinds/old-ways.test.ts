@@ -1,6 +1,6 @@
 // Warnings of what has a better way by now: the words of a real kube-apiserver.
 import { expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { objectOf, strategyOf, template } from './support.js';
 
 const annotated = (...names: readonly string[]): JsonObject => ({

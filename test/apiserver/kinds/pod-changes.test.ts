@@ -1,6 +1,6 @@
 // What an update may change of a Pod, row by row: each was sent to a real server, which said the same.
 import { describe, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { type Change, created, objectOf, set, strategyOf, updateErrors } from './support.js';
 
 const pods = strategyOf('pods');

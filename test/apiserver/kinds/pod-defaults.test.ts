@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/object/json.js';
-import type { Json } from '../../../apiserver/object/kube-object.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { createErrors, created, lines, nginxPod, objectOf, set, strategyOf } from './support.js';
 
 const pods = strategyOf('pods');

@@ -1,6 +1,6 @@
 // What a Pod's annotations, volumes and files are warned of, and what a new one gets from them: the answers of a real kube-apiserver.
 import { expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { contextOf, created, createErrors, objectOf, strategyOf } from './support.js';
 
 const pods = strategyOf('pods');

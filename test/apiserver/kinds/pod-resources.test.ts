@@ -1,6 +1,6 @@
 // What a Pod has as a whole: its QoS class, and the gaps in its own amounts. Each row is the answer of a real server.
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { createErrors, created, objectOf, strategyOf } from './support.js';
 
 const pods = strategyOf('pods');

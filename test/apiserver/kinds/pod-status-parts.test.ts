@@ -1,7 +1,7 @@
 // What the status of a Pod may name of its spec, in the words of a real kube-apiserver; and which claims its node may read.
 import { expect, it } from '@jest/globals';
-import { referencesOf } from '../../../apiserver/kinds/pod/references.js';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import { referencesOf } from '../../../apiserver/kinds/core/pod/references.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { created, lines, objectOf, strategyOf } from './support.js';
 
 const strategy = strategyOf('pods');

@@ -1,6 +1,6 @@
 // What a Service that stops being balanced leaves behind, and which of its ports it may use for what.
 import { expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { contextOf, lines, objectOf, set, strategyOf, updated } from './support.js';
 
 const services = strategyOf('services');

@@ -1,8 +1,8 @@
 // Addresses and families of Services, on a cluster of one family and on one of two. All answers were a real kube-apiserver's, too.
 import { expect, it } from '@jest/globals';
-import { isJsonObject, type JsonObject } from '../../../apiserver/object/kube-object.js';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Strategy } from '../../../apiserver/kinds/resource.js';
-import { createService } from '../../../apiserver/kinds/service/service.js';
+import { createService } from '../../../apiserver/kinds/core/service/service.js';
 import { contextOf, created, lines, objectOf, updated } from './support.js';
 
 const nodePortRange = [30000, 32767] as const;

@@ -1,7 +1,7 @@
 // The ranges that Services take their addresses and ports from.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { AddressRange, FreePorts, PortRange } from '../../../apiserver/kinds/service/ranges.js';
+import { AddressRange, FreePorts, PortRange } from '../../../apiserver/kinds/core/service/allocator-ranges.js';
 
 class LookedAt extends Set<string> {
   looks = 0;

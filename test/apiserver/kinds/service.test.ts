@@ -1,8 +1,8 @@
 // Services: their defaults, addresses and ports, and what an update may do to them.
 import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/object/json.js';
-import type { Json, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { createService } from '../../../apiserver/kinds/service/service.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { Json, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { createService } from '../../../apiserver/kinds/core/service/service.js';
 import { rows } from './service-rules.js';
 import {
   type Change,

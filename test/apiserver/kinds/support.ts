@@ -1,8 +1,8 @@
 // What the strategies' tests share: objects as a client sends them, taken the way a request goes.
 import { expect } from '@jest/globals';
-import type { FieldError } from '../../../apiserver/object/field-error.js';
-import { cloneJson } from '../../../apiserver/object/json.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import type { FieldError } from '../../../apiserver/apimachinery/validation/field-error.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Strategy, AllocationContext } from '../../../apiserver/kinds/resource.js';
 import { kinds } from '../../support/kinds.js';
 

@@ -1,6 +1,6 @@
 // Warnings of what is legal and has no effect, or another one than it seems: the words of a real kube-apiserver.
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { created, objectOf, strategyOf } from './support.js';
 
 const warningsOf = (kind: string, name: string, spec: JsonObject): string[] => {

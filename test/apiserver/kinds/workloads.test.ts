@@ -1,7 +1,7 @@
 // Deployments and the other workloads but Jobs: defaults, rules, and what may change.
 import { describe, expect, it } from '@jest/globals';
-import { cloneJson } from '../../../apiserver/object/json.js';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   type Change,
   created,

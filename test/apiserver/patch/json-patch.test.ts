@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Json } from '../../../apiserver/object/kube-object.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import * as jsonPatch from '../../../apiserver/patch/json-patch.js';
 import { findPlace } from '../../../apiserver/patch/json-pointer.js';
 import { statusOf } from './kubernetes-types.js';

@@ -1,8 +1,8 @@
 // Types for the tests of this folder: the built-in ones, and those of custom resources made from a schema.
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
-import type { Type } from '../../../apiserver/object/type.js';
-import { typeOf } from '../../../apiserver/types/compile-type.js';
-import { kubernetesTypes, loadBuiltInTypes } from '../../../apiserver/types/openapi.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
+import { typeOf } from '../../../apiserver/schema/compile-type.js';
+import { kubernetesTypes, loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
 
 export const typeNamed = (name: string): Type => typeOf(name, kubernetesTypes);
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Json } from '../../../apiserver/object/kube-object.js';
-import { atOnce } from '../../../apiserver/object/steps.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { atOnce } from '../../../apiserver/apimachinery/incremental.js';
 import * as steps from '../../../apiserver/patch/merge-patch.js';
 import { statusOf } from './kubernetes-types.js';
 

@@ -1,12 +1,12 @@
 // Script: one object written by turns, the way structured-merge-diff's tests tell their stories: a list of writes
 // and who owns what after them.
-import { ApiError } from '../../../apiserver/object/api-error.js';
-import type { Json, JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import type { Steps } from '../../../apiserver/object/steps.js';
-import type { Type } from '../../../apiserver/object/type.js';
-import { applyConfiguration, recordUpdate } from '../../../apiserver/patch/fields/apply.js';
-import { describeSet } from '../../../apiserver/patch/fields/field-set.js';
-import { readFieldSet } from '../../../apiserver/patch/fields/wire-form.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Steps } from '../../../apiserver/apimachinery/incremental.js';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
+import { applyConfiguration, recordUpdate } from '../../../apiserver/patch/managed-fields/apply.js';
+import { describeSet } from '../../../apiserver/patch/managed-fields/field-set.js';
+import { readFieldSet } from '../../../apiserver/patch/managed-fields/fields-v1.js';
 import {
   configMapType,
   deploymentType,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../apiserver/object/kube-object.js';
-import type { Type } from '../../../apiserver/object/type.js';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import { applyStrategicMergePatch } from '../../../apiserver/patch/strategic-merge.js';
 import { deploymentType, podType, serviceType, statusOf, typeNamed } from './kubernetes-types.js';
 import { atOnce } from './script.js';

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { firstAddress, servingHosts } from '../../../apiserver/pki/hosts.js';
+import { firstAddress, servingHosts } from '../../../apiserver/pki/serving-sans.js';
 import { openPki } from '../../../apiserver/pki/pki.js';
 
 const dayMs = 24 * 3600 * 1000;

@@ -1,7 +1,7 @@
 // What claims are filled from: a claim says it in an old and a new field, a template of claims as it was written.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { Desk } from './desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
 let desk: Desk;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { ownControllers, startControllers } from '../../../apiserver/controllers/controllers.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
+import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { distant } from '../../support/distant-store.js';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const services = { resource: 'services' };
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const configMaps = { resource: 'configmaps' };
 const map = (name: string, data: Record<string, string> = {}): object => ({

@@ -1,10 +1,10 @@
 // However much is wrong with an object, the answer that says so is small, and found in about one walk.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import type { SchemaNode } from '../../../apiserver/object/schema-node.js';
-import { checkCustom } from '../../../apiserver/types/custom/validator-custom.js';
-import { invalidObject } from '../../../apiserver/object/field-error.js';
-import { Desk } from './desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
+import { checkCustom } from '../../../apiserver/schema/structural/validate-custom-resource.js';
+import { invalidObject } from '../../../apiserver/apimachinery/validation/field-error.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const answerBytesMax = 512 * 1024;
 const many = 20_000;

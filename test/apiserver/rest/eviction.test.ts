@@ -1,7 +1,7 @@
 // Evictions: deletions that ask the disruption budgets first.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { Desk } from './desk.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';

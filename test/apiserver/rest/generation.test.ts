@@ -1,7 +1,7 @@
 // What an update may change of an event, and what counts as a new generation.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { Desk } from './desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 describe('an update', () => {
   let desk: Desk;

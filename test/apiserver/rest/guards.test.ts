@@ -6,7 +6,7 @@ import { connectEtcd, prefixEnd, type KeyValueStore } from '../../../store/index
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { distant } from '../../support/distant-store.js';
 import { EtcdProcess } from '../../support/etcd-process.js';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const alice = { name: 'alice', uid: '', groups: ['system:authenticated'], extra: {} };
 /** With what it has counted so far: here is no controller that does. */

@@ -1,7 +1,7 @@
 // What the generic verbs do otherwise for some kinds, as a real kube-apiserver answers.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { Desk, type Ask } from './desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk, type Ask } from '../../support/rest-fixture.js';
 
 let desk: Desk;
 beforeEach(async () => {

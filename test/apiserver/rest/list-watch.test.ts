@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk, parse } from './desk.js';
+import { Desk, parse } from '../../support/rest-fixture.js';
 
 const maps = { resource: 'configmaps' };
 

@@ -1,8 +1,8 @@
 // Many writes of one object at once through the local client: none is lost, and none waits for ever.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { LocalClient } from '../../../apiserver/object/local-client.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };

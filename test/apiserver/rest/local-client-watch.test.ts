@@ -1,9 +1,9 @@
 // Watches of the local client: they go on for as long as their signal, and miss nothing.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { LocalClient } from '../../../apiserver/object/local-client.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { follow } from '../../../apiserver/rest/local-watch.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };

@@ -1,9 +1,9 @@
 // The local client: what a test of a controller does with it, and that it is refused what a request would be.
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import type { Authorizer } from '../../../apiserver/access/authorizer.js';
-import type { LocalClient } from '../../../apiserver/object/local-client.js';
+import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 import { configMaps, map } from './config-maps.js';
 
 const alice = { name: 'alice', uid: '', groups: ['dev', 'system:authenticated'], extra: {} };

@@ -1,7 +1,7 @@
 // Texts whose reading took as long as the square of their length: with these sizes, minutes each.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { compile } from '../../../apiserver/cel/kubernetes.js';
-import { GoPattern, MatchSteps } from '../../../apiserver/types/custom/go-pattern.js';
+import { compile } from '../../../apiserver/cel/environment.js';
+import { GoPattern, MatchSteps } from '../../../apiserver/schema/regex/re2.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });

@@ -2,9 +2,9 @@
 // was stored can be read back.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { ApiError } from '../../../apiserver/object/api-error.js';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
-import { Desk, type Ask } from './desk.js';
+import { Desk, type Ask } from '../../support/rest-fixture.js';
 
 type Value = null | boolean | number | string | Value[] | { [key: string]: Value };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { Desk, type Answer, type WatchLog } from './desk.js';
+import { Desk, type Answer, type WatchLog } from '../../support/rest-fixture.js';
 
 const maps = { resource: 'configmaps' };
 const names = ['a', 'b', 'c', 'd', 'e', 'f'];

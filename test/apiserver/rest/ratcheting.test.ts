@@ -1,7 +1,7 @@
 // What was invalid before may stay in an updated object where Kubernetes lets it, and only there.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { Desk, type Ask } from './desk.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk, type Ask } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
 let desk: Desk;

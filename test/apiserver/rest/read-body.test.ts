@@ -1,6 +1,6 @@
 // The expected results are those of kube-apiserver 1.34.3.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 let desk: Desk;
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 // pods/resize changes cpu and memory in place, and refuses everything else in kube-apiserver's words.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { checkPodResize } from '../../../apiserver/kinds/pod/resize.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/object/kube-object.js';
-import { Desk, type Answer, type Ask } from './desk.js';
+import { checkPodResize } from '../../../apiserver/kinds/core/pod/resize.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk, type Answer, type Ask } from '../../support/rest-fixture.js';
 
 const half = { cpu: '500m', memory: '64Mi' };
 const double = { cpu: '1', memory: '128Mi' };

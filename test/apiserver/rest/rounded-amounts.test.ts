@@ -1,7 +1,7 @@
 // Amounts that an earlier version wrote otherwise: it kept what is smaller than a thousandth, and made whole bytes of `0.6Gi`.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import { Desk, type Ask } from './desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk, type Ask } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
 let desk: Desk;

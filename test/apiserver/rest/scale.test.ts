@@ -1,6 +1,6 @@
 // /scale of workloads.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk, type Ask } from './desk.js';
+import { Desk, type Ask } from '../../support/rest-fixture.js';
 
 const merge = 'application/merge-patch+json';
 

@@ -1,7 +1,7 @@
 // What v1 of a HorizontalPodAutoscaler has no field for comes as text. A controller that met nonsense there could read no autoscaler.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { Json, JsonObject } from '../../../apiserver/object/kube-object.js';
-import { Desk } from './desk.js';
+import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 let desk: Desk;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 // What the status of an object may say, whoever writes it.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const empty = {
   poddisruptionbudgets: ['policy', { spec: { minAvailable: 1 } }],

@@ -1,6 +1,6 @@
 // Objects that lie in the store as no request would write them today.
-import type { JsonObject } from '../../../apiserver/object/kube-object.js';
-import type { Ask, Desk } from './desk.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Ask, Desk } from '../../support/rest-fixture.js';
 
 /** As if it had been written before there was a rule against it. */
 export async function storeAsIs(

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
-import { Desk } from './desk.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 const pods = { resource: 'pods' };
 const merge = 'application/merge-patch+json';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { certificateRequest } from '../../support/certificate-request.js';
-import { Desk } from './desk.js';
+import { Desk } from '../../support/rest-fixture.js';
 
 let desk: Desk;
 beforeEach(async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { parseJson } from '../../../apiserver/object/json.js';
-import type { KubeObject } from '../../../apiserver/object/kube-object.js';
-import { shareJson } from '../../../apiserver/object/shared-json.js';
+import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { shareJson } from '../../../apiserver/apimachinery/json/interned.js';
 import { Codec } from '../../../apiserver/storage/codec.js';
 
 const codec = new Codec({

@@ -1,7 +1,7 @@
 // What follows a kind follows it through every interruption of the store.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { setImmediate as turn } from 'node:timers/promises';
-import { startControllers } from '../../../apiserver/controllers/controllers.js';
+import { startControllers } from '../../../apiserver/controllers/registry.js';
 import { inform } from '../../../apiserver/storage/informer.js';
 import type { Op } from '../../../store/index.js';
 import { Interruption } from '../../support/interrupted-store.js';

@@ -1,7 +1,7 @@
 // A light gRPC client on node:http2, the same for every server: what it costs itself stays small beside what is measured.
 import http2, { type ClientHttp2Session } from 'node:http2';
-import { methodType, type Partially } from '../../../store/etcd/codec.js';
-import type { Methods } from '../../../store/etcd/messages.js';
+import { methodType, type Partially } from '../../../store/etcd-server/codec.js';
+import type { Methods } from '../../../store/etcd-server/messages.js';
 
 const clientsPerConnection = 10;
 const frameHeadBytes = 5;

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
-import { EtcdctlDesk } from './desk.js';
+import { EtcdctlDesk } from './etcdctl-fixture.js';
 
 const programs = [
   ['frontdesk etcd', frontdeskEtcd],

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
-import { EtcdctlDesk } from './desk.js';
+import { EtcdctlDesk } from './etcdctl-fixture.js';
 import { scripts } from './scripts.js';
 
 /** Every command of a user asks for a token, and bcrypt is slow on purpose. */

@@ -3,7 +3,7 @@ import { Leader } from '../../../store/consensus/raft/leader.js';
 import { ReplicatedLog } from '../../../store/consensus/raft/log.js';
 import { Raft } from '../../../store/consensus/raft/raft.js';
 import { Replication } from '../../../store/consensus/raft/replication.js';
-import { RaftLog } from '../../../store/consensus/log/raft-log.js';
+import { RaftLog } from '../../../store/consensus/wal/wal.js';
 import { patch, rough, type Mutant } from './patch.js';
 
 /** The private parts of the core that mutants reach into. */

@@ -1,9 +1,9 @@
 // Broken variants of what clients are served: reads, requests, leases, watches.
 import { Leases } from '../../../store/state/leases.js';
-import { WatchHub } from '../../../store/state/watch-hub.js';
-import { Watcher } from '../../../store/state/watcher.js';
+import { WatchHub } from '../../../store/state/watch/watch-hub.js';
+import { Watcher } from '../../../store/state/watch/watcher.js';
 import { Replication } from '../../../store/consensus/raft/replication.js';
-import { Reads } from '../../../store/consensus/reads.js';
+import { Reads } from '../../../store/consensus/linearizable-reads.js';
 import { Replica } from '../../../store/consensus/replica.js';
 import { Network } from '../network.js';
 import { patch, type Mutant } from './patch.js';

@@ -1,6 +1,6 @@
 // Broken variants of what is on disk: the log, the tables, a snapshot in their place.
-import type { LogDisk, LogFile } from '../../../store/consensus/log/disk.js';
-import { RaftLog } from '../../../store/consensus/log/raft-log.js';
+import type { LogDisk, LogFile } from '../../../store/consensus/wal/disk.js';
+import { RaftLog } from '../../../store/consensus/wal/wal.js';
 import { SimulatedDisk } from '../disk.js';
 import { SimulatedTablesHome } from '../tables-home.js';
 import { SimulatedTables } from '../tables.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { hashSync } from 'bcryptjs';
 import { openMember, systemClock, type Clock, type Member } from '../../../store/index.js';
 import type { MemberOptions } from '../../../store/member/options.js';
-import type { AuthAdmin, Caller } from '../../../store/node.js';
+import type { AuthAdmin, Caller } from '../../../store/member-api.js';
 import { bytes, putOp, range, rangeOp, txnOf } from '../../contracts/operations.js';
 
 const nobody: Caller = { user: '', authRevision: 0 };

@@ -1,8 +1,8 @@
 // Changes of users and roles, and machines that have applied them.
 import type { AuthChange } from '../../../store/auth/command.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import type { Caller } from '../../../store/node.js';
-import { memoryTables, type Tables } from '../../../store/state/tables/tables.js';
+import type { Caller } from '../../../store/member-api.js';
+import { memoryTables, type Tables } from '../../../store/backend/backend.js';
 import { bytes } from '../../contracts/operations.js';
 import { apply, errorOf, openMachine } from '../state/machines.js';
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { AuthChange } from '../../../store/auth/command.js';
 import type { Command } from '../../../store/state/command.js';
-import { memoryTables, type Tables } from '../../../store/state/tables/tables.js';
+import { memoryTables, type Tables } from '../../../store/backend/backend.js';
 import { bytes, putOp, txnOf } from '../../contracts/operations.js';
 import { apply, errorOf, openMachine, withLmdb } from '../state/machines.js';
 import {

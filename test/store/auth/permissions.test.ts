@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { isAllowed, mergePermissions } from '../../../store/auth/permissions.js';
-import type { KeyPermission } from '../../../store/node.js';
+import type { KeyPermission } from '../../../store/member-api.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 const allow = (type: KeyPermission['type'], key: string, end?: string): KeyPermission => ({

@@ -5,8 +5,8 @@ import { encodeMetaPage } from '../../../store/backup/bbolt-format.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile } from '../../../store/backup/bbolt-writer.js';
 import { sourceOf } from '../../../store/backup/byte-source.js';
-import { BackupDamaged } from '../../../store/backup/damage.js';
-import type { TableRow } from '../../../store/state/tables/tables.js';
+import { BackupDamaged } from '../../../store/backup/errors.js';
+import type { TableRow } from '../../../store/backend/backend.js';
 
 type Buckets = Readonly<Record<string, readonly TableRow[]>>;
 

@@ -15,7 +15,7 @@ import {
   ok,
   placesFor,
   restoreFlags,
-} from './etcd-desk.js';
+} from './etcd-fixture.js';
 
 const etcd: readonly string[] = ['etcd'];
 

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { adoptEtcdFolder } from '../../../store/import-etcd/adopt.js';
+import { adoptEtcdFolder } from '../../../store/import-etcd/migrate-data-dir.js';
 import { openBbolt } from '../../../store/backup/bbolt-reader.js';
 import { encodeFile, planFile, type BucketRows } from '../../../store/backup/bbolt-writer.js';
 import { sourceOf } from '../../../store/backup/byte-source.js';

@@ -6,10 +6,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import { startSnapshotSchedule, type ScheduledSnapshots } from '../../../store/backup/schedule.js';
 import { statusOfBackup } from '../../../store/backup/status.js';
 import { writeBackup } from '../../../store/backup/write-backup.js';
-import { rowKey } from '../../../store/state/revision.js';
-import { encodeKeyValue } from '../../../store/state/row-codec.js';
-import type { NodeSnapshot } from '../../../store/node.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { rowKey } from '../../../store/state/mvcc/revision.js';
+import { encodeKeyValue } from '../../../store/state/codec.js';
+import type { NodeSnapshot } from '../../../store/member-api.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
 const startMs = Date.parse('2026-11-22T10:15:00.250Z');

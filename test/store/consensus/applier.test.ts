@@ -5,7 +5,7 @@ import { Applier } from '../../../store/consensus/applier.js';
 import { encodeBatch, encodeCommand } from '../../../store/consensus/command.js';
 import { ConfChanges } from '../../../store/consensus/conf-changes.js';
 import { Proposals } from '../../../store/consensus/proposals.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { deleteOp, putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from '../state/machines.js';
 import { ManualClock } from '../state/manual-clock.js';

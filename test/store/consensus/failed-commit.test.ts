@@ -1,7 +1,7 @@
 // The tables follow the log in the background: their disk may fail when nobody asks for anything any more.
 import { expect, it } from '@jest/globals';
-import { memoryTablesHome } from '../../../store/consensus/tables-home.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTablesHome } from '../../../store/consensus/backend-storage.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { put, TestCluster } from './test-cluster.js';
 
 it('ends the member without a further write', async () => {

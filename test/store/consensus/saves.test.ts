@@ -1,6 +1,6 @@
 // The log is saved one batch after the other: the core is told of each in the order in which it handed them out.
 import { expect, it } from '@jest/globals';
-import type { LogDisk, LogFile } from '../../../store/consensus/log/disk.js';
+import type { LogDisk, LogFile } from '../../../store/consensus/wal/disk.js';
 import { put, TestCluster } from './test-cluster.js';
 
 const syncTurns = 5;

@@ -2,22 +2,22 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../../../store/clock.js';
+import { systemClock } from '../../../runtime/clock.js';
 import type { Command, CommandResult } from '../../../store/state/command.js';
 import type { ConfChange } from '../../../store/consensus/raft/message.js';
-import { lmdbTablesHome } from '../../../store/consensus/lmdb-tables-home.js';
+import { lmdbTablesHome } from '../../../store/consensus/lmdb-backend-storage.js';
 import type { ReplicaLimits } from '../../../store/consensus/limits.js';
 import { openReplica } from '../../../store/consensus/open-replica.js';
-import type { ReplicaParts } from '../../../store/consensus/parts.js';
+import type { ReplicaParts } from '../../../store/consensus/replica-deps.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import type { PeerReply, PeerRequest } from '../../../store/consensus/peer-request.js';
 import type { Replica } from '../../../store/consensus/replica.js';
-import type { MemberInfo } from '../../../store/node.js';
+import type { MemberInfo } from '../../../store/member-api.js';
 import { memberRow } from '../../../store/state/members.js';
-import type { TableWrite } from '../../../store/state/tables/tables.js';
-import type { TablesHome } from '../../../store/consensus/tables-home.js';
+import type { TableWrite } from '../../../store/backend/backend.js';
+import type { TablesHome } from '../../../store/consensus/backend-storage.js';
 import type { Transport } from '../../../store/consensus/transport.js';
-import { nodeDisk, type LogDisk } from '../../../store/consensus/log/disk.js';
+import { nodeDisk, type LogDisk } from '../../../store/consensus/wal/disk.js';
 
 export interface TestMember {
   readonly id: bigint;

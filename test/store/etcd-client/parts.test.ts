@@ -5,7 +5,7 @@ import type { WatchEvent } from '../../../store/index.js';
 import { BatchQueue } from '../../../store/etcd-client/batch-queue.js';
 import { CompactRevision } from '../../../store/etcd-client/compact-revision.js';
 import { parseEndpoint } from '../../../store/etcd-client/endpoint.js';
-import { codeOfText, failureOf } from '../../../store/etcd-client/failure.js';
+import { codeOfText, failureOf } from '../../../store/etcd-client/error-mapping.js';
 import { RevisionSplitter } from '../../../store/etcd-client/revision-splitter.js';
 import { answersProgress } from '../../../store/etcd-client/server-version.js';
 

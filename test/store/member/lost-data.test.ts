@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { memberRow } from '../../../store/state/members.js';
-import { openLmdbTables } from '../../../store/state/tables/lmdb-tables.js';
+import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
 import { TestNodes, until } from './test-nodes.js';
 
 let nodes: TestNodes;

@@ -1,6 +1,6 @@
 // What is asked of a leader that is about to be lost.
 import { afterAll, expect, it } from '@jest/globals';
-import { Obstacles } from '../../../store/obstacles.js';
+import { Obstacles } from '../../../store/fault-injection.js';
 import { fastClock, TestNodes } from './test-nodes.js';
 
 const nodes = new TestNodes();

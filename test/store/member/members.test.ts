@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { Members, encodeMember, memberRow } from '../../../store/state/members.js';
-import { memoryTables, type TableWrite } from '../../../store/state/tables/tables.js';
+import { memoryTables, type TableWrite } from '../../../store/backend/backend.js';
 import type { MemberInfo } from '../../../store/index.js';
 
 const member = (id: bigint, more: Partial<MemberInfo> = {}): MemberInfo => ({

@@ -1,14 +1,14 @@
 import { expect, it } from '@jest/globals';
 import { SnapshotReceiver } from '../../../store/consensus/snapshot/receiver.js';
 import { snapshotChunks } from '../../../store/consensus/snapshot/stream.js';
-import { memoryTablesHome } from '../../../store/consensus/tables-home.js';
+import { memoryTablesHome } from '../../../store/consensus/backend-storage.js';
 import {
   noTransport,
   type SnapshotMessage,
   type TransportHandlers,
 } from '../../../store/consensus/transport.js';
 import { observedTransport } from '../../../store/member/observed-transport.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { openMachine } from '../state/machines.js';
 
 const snapshot = { index: 9, term: 1, membership: { voters: [1n, 2n], learners: [] } };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { bytes, get, putOp, write } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { ManualClock } from './manual-clock.js';

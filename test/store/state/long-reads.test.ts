@@ -2,8 +2,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { KeyValue, RangeQuery } from '../../../store/index.js';
 import { StateMachine } from '../../../store/state/state-machine.js';
-import { sortInSteps } from '../../../store/state/steps.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { sortInSteps } from '../../../store/state/incremental.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { all, bytes, deleteOp, putOp, rangeOp, text, txnOf } from '../../contracts/operations.js';
 import { apply, command, finishCompaction, withLmdb } from './machines.js';
 import { ManualClock } from './manual-clock.js';

@@ -1,7 +1,7 @@
 // Entries that write many rows: applied in many turns of the event loop, seen wholly or not at all.
 import { describe, expect, it } from '@jest/globals';
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { all, deleteOp, putOp, text } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { fill, keys, openSlow } from './slow-machine.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { bytes, putOp, txnOf } from '../../contracts/operations.js';
 import { apply, command, contents, errorOf, openMachine } from './machines.js';
 

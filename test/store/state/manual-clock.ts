@@ -1,5 +1,5 @@
 // A clock that moves only when told; due tasks run in the order of their times.
-import type { Clock } from '../../../store/clock.js';
+import type { Clock } from '../../../runtime/clock.js';
 
 export class ManualClock implements Clock {
   #nowMs = 0;

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Command } from '../../../store/state/command.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables, type Tables } from '../../../store/state/tables/tables.js';
+import { memoryTables, type Tables } from '../../../store/backend/backend.js';
 import { all, drain, plainBatch, plainRange } from '../../contracts/operations.js';
 import { step, type Step } from '../../contracts/random-cases.js';
 import { finishCompaction, openMachine, recordCommits, withLmdb } from './machines.js';

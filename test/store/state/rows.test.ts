@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { crc32c } from '../../../store/state/tables/crc32c.js';
-import { parseRowKey, rowKey } from '../../../store/state/revision.js';
+import { crc32c } from '../../../store/backend/crc32c.js';
+import { parseRowKey, rowKey } from '../../../store/state/mvcc/revision.js';
 import {
   decodeAlarm,
   decodeKeyValue,
@@ -9,8 +9,8 @@ import {
   encodeAlarm,
   encodeKeyValue,
   encodeLease,
-} from '../../../store/state/row-codec.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+} from '../../../store/state/codec.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { bytes, deleteOp, putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine, withLmdb } from './machines.js';
 import { ManualClock } from './manual-clock.js';

@@ -1,6 +1,6 @@
 // A state machine whose turns a test takes itself, and enough keys to need many.
 import type { StateMachine } from '../../../store/state/state-machine.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { ManualClock } from './manual-clock.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 import type { Command } from '../../../store/state/command.js';
-import { memoryTables } from '../../../store/state/tables/tables.js';
+import { memoryTables } from '../../../store/backend/backend.js';
 import {
   all,
   bytes,

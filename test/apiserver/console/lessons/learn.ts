@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, delimiter, join } from 'node:path';
-import type { Fact } from '../../../../apiserver/console/story.js';
+import type { Fact } from '../../../../apiserver/console/events.js';
 import { findProgram } from '../../../support/kubectl.js';
 import { program } from '../../../support/program.js';
 

@@ -2,8 +2,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Lesson, Wanted } from '../../../../apiserver/console/lessons/lesson.js';
 import { Progress } from '../../../../apiserver/console/lessons/progress.js';
-import { Witness } from '../../../../apiserver/console/lessons/witness.js';
-import type { Fact } from '../../../../apiserver/console/story.js';
+import { Witness } from '../../../../apiserver/console/lessons/action-detector.js';
+import type { Fact } from '../../../../apiserver/console/events.js';
 
 const lessonOf = (...wanted: readonly Wanted[]): Lesson => ({
   title: 'One',

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Lesson } from '../../../../apiserver/console/lessons/lesson.js';
 import { lessons } from '../../../../apiserver/console/lessons/lessons.js';
 import { Progress } from '../../../../apiserver/console/lessons/progress.js';
-import { Witness } from '../../../../apiserver/console/lessons/witness.js';
+import { Witness } from '../../../../apiserver/console/lessons/action-detector.js';
 import { Learn } from './learn.js';
 
 const startMaxMs = 60_000;

@@ -1,7 +1,7 @@
 // Cells that put several fields together.
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../../apiserver/object/kube-object.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import { kinds } from '../../../support/kinds.js';
 
 const resources = builtInResources(kinds);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { JsonObject } from '../../../../apiserver/object/kube-object.js';
-import { builtInResources } from '../../../../apiserver/kinds/built-in.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import { kinds } from '../../../support/kinds.js';
 
 const pods = builtInResources(kinds).find(({ plural }) => plural === 'pods');

@@ -5,7 +5,7 @@ import type { WatchStart } from '../../../../apiserver/storage/cache/read-versio
 import {
   WatchCaches,
   type CachedResource,
-} from '../../../../apiserver/storage/cache/watch-cache.js';
+} from '../../../../apiserver/storage/cache/watch-cache-manager.js';
 import type {
   CacheEntry,
   WatchFrameEvent,

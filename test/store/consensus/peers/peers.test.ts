@@ -8,7 +8,7 @@ import {
   createClientCertificate,
   createServerCertificate,
 } from '../../../../apiserver/pki/certificates.js';
-import { systemClock } from '../../../../store/clock.js';
+import { systemClock } from '../../../../runtime/clock.js';
 import type { Message } from '../../../../store/consensus/raft/message.js';
 import { Peers, type PeersOptions } from '../../../../store/consensus/peers/peers.js';
 import { FaultyPort } from '../../../support/faulty-port.js';

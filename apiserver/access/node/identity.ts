@@ -1,9 +1,0 @@
-// Identifies kubelets, which authenticate as `system:node:NAME` in the group system:nodes.
-import type { UserInfo } from '../../object/user-info.js';
-
-const prefix = 'system:node:';
-export const nodesGroup = 'system:nodes';
-
-/** Returns the user's node name, or undefined if the user is not a node. The name may be empty. */
-export const nodeOf = ({ name, groups }: UserInfo): string | undefined =>
-  name.startsWith(prefix) && groups.includes(nodesGroup) ? name.slice(prefix.length) : undefined;

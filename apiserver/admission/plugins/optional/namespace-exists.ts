@@ -1,0 +1,15 @@
+// The NamespaceExists plugin. Rejects writes to a namespace that does not exist. Unlike
+// NamespaceLifecycle, it also rejects deletes.
+import { notFound } from '../../../apimachinery/api-error.js';
+import type { AdmissionPlugin } from '../../chain.js';
+import type { Lookup } from '../../listers.js';
+
+const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
+
+export const namespaceExists = (look: Lookup): AdmissionPlugin => ({
+  name: 'NamespaceExists',
+  validate: async ({ namespace, operation }) => {
+    if (namespace === undefined || operation === 'CONNECT') return;
+    if ((await look(namespaces, namespace)) === undefined) throw notFound(namespaces, namespace);
+  },
+});

@@ -1,0 +1,37 @@
+// Types and helpers shared by the NodeRestriction rules.
+import type { Authorizer } from '../../../../auth/authorization/authorizer.js';
+import { notFound, type ApiError } from '../../../../apimachinery/api-error.js';
+import type { StoredEntry } from '../../../../storage/cache/entry.js';
+import type { AdmissionRequest } from '../../../chain.js';
+import type { Lookup } from '../../../listers.js';
+
+export interface NodeParts {
+  readonly look: Lookup;
+  readonly authorizer: Authorizer;
+}
+
+export interface Asked extends NodeParts {
+  readonly request: AdmissionRequest;
+  /** The name of the requesting node. */
+  readonly node: string;
+  /** Builds the Forbidden error for this request. */
+  readonly no: (why: string) => ApiError;
+}
+
+/** Throws to reject the request. */
+export type Rule = (asked: Asked) => Promise<void> | void;
+
+/**
+ * Gets an object by `namespace/name` or `name`. The NotFound error uses the singular, as
+ * kube-apiserver's listers do: `pod "a" not found`.
+ */
+export async function found(
+  { look }: Pick<NodeParts, 'look'>,
+  plural: string,
+  path: string,
+  group = '',
+): Promise<StoredEntry> {
+  const entry = await look({ group, version: 'v1', plural }, path);
+  if (entry !== undefined) return entry;
+  throw notFound({ group, plural: plural.replace(/s$/, '') }, path.slice(path.indexOf('/') + 1));
+}

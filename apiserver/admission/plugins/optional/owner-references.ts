@@ -1,0 +1,93 @@
+// The OwnerReferencesPermissionEnforcement plugin. Changing ownerReferences can get an object
+// garbage-collected, so it requires permission to delete the object. Setting blockOwnerDeletion
+// delays the owner's deletion, so it requires permission to update the owner's finalizers.
+import type { Authorizer } from '../../../auth/authorization/authorizer.js';
+import type { Catalog } from '../../../kinds/resource-registry.js';
+import { quote } from '../../../apimachinery/api-error.js';
+import { equalJson } from '../../../apimachinery/json/json.js';
+import { parseApiVersion, type OwnerReference } from '../../../apimachinery/kube-object.js';
+import { Slices } from '../../../../runtime/scheduler/work-budget.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../chain.js';
+import { refusal } from '../../refusal.js';
+
+type Owners = readonly OwnerReference[];
+/** The verb and resource of an authorization check. */
+interface Asked {
+  readonly verb: 'delete' | 'update';
+  readonly group: string;
+  readonly version: string;
+  readonly plural: string;
+  readonly subresource: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export const ownerReferences = (authorizer: Authorizer, catalog: Catalog): AdmissionPlugin => ({
+  name: 'OwnerReferencesPermissionEnforcement',
+  validate: async (request) => {
+    const { operation, object, oldObject } = request;
+    if (operation !== 'CREATE' && operation !== 'UPDATE') return;
+    const owners = object?.metadata.ownerReferences ?? [];
+    const before = oldObject?.metadata.ownerReferences ?? [];
+    if (equalJson([...owners], [...before])) return;
+    const demand = async ({ verb, ...resource }: Asked, why: string): Promise<void> => {
+      const { user } = request;
+      const { allowed, reason } = await authorizer.authorize({ user, verb, resource, path: '' });
+      if (!allowed) throw refusal(request, `${why}: ${reason}, <nil>`);
+    };
+    if (operation === 'UPDATE')
+      await demand(deletionOf(request), `cannot set an ownerRef on a resource you can't delete`);
+    const held = newlyHeld(owners, before);
+    if (held.length === 0) return;
+    // A user who may update finalizers on all resources needs no mapping of the owner's kind.
+    const { allowed } = await authorizer.authorize({
+      ...{ user: request.user, verb: 'update', path: '' },
+      resource: { ...anything, subresource: 'finalizers', namespace: '' },
+    });
+    if (allowed) return;
+    const slices = new Slices();
+    for (const owner of held) {
+      await slices.step();
+      await demand(
+        finalizersOf(request, owner, catalog),
+        `cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on`,
+      );
+    }
+  },
+});
+
+const anything = { group: '*', version: '*', plural: '*', name: '*' };
+
+const deletionOf = ({
+  resource,
+  subresource = '',
+  namespace = '',
+  name,
+}: AdmissionRequest): Asked => {
+  const { group, version, plural } = resource;
+  return { verb: 'delete', group, version, plural, subresource, namespace, name };
+};
+
+/** Returns the references on which blockOwnerDeletion is newly set. */
+function newlyHeld(owners: Owners, before: Owners): Owners {
+  const holds = ({ blockOwnerDeletion }: OwnerReference): boolean => blockOwnerDeletion === true;
+  const held = new Set(before.filter(holds).map(({ uid }) => uid));
+  return owners.filter((owner) => holds(owner) && !held.has(owner.uid));
+}
+
+function finalizersOf(
+  request: AdmissionRequest,
+  { apiVersion, kind, name }: OwnerReference,
+  catalog: Catalog,
+): Asked {
+  const { group, version } = parseApiVersion(apiVersion);
+  const resource = catalog.findKind(group, version, kind);
+  if (resource === undefined)
+    throw refusal(
+      request,
+      `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}: no matches for kind ${quote(kind)} in version ${quote(apiVersion)}`,
+    );
+  const namespace = resource.scope === 'Namespaced' ? (request.namespace ?? '') : '';
+  const asked = { group, version, plural: resource.plural, subresource: 'finalizers' };
+  return { verb: 'update', ...asked, namespace, name };
+}

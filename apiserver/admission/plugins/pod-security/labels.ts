@@ -1,0 +1,79 @@
+// What a namespace's labels ask for: `pod-security.kubernetes.io/enforce=baseline`, `…/enforce-version=v1.30`, and the same for `warn`.
+import { invalid, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import { levels, standardText, type Level, type Standard } from './levels.js';
+
+type Labels = Readonly<Record<string, string>>;
+
+export const prefix = 'pod-security.kubernetes.io/';
+const modes = ['enforce', 'audit', 'warn'] as const;
+
+export interface Standards {
+  /** A Pod that does not meet it is refused. */
+  readonly enforce: Standard;
+  /** What does not meet it is noted in the audit log. */
+  readonly audit: Standard;
+  /** Whoever writes what does not meet it is told so. */
+  readonly warn: Standard;
+}
+
+const isLevel = (text: string): text is Level => levels.some((level) => level === text);
+
+/** What nobody can read is refused as the strictest, and no reason to tell anybody anything. */
+function standardOf(labels: Labels, mode: (typeof modes)[number]): Standard {
+  const level = labels[prefix + mode] ?? 'privileged';
+  const [, minor] = /^v1\.(\d+)$/.exec(labels[`${prefix}${mode}-version`] ?? '') ?? [];
+  return {
+    level: isLevel(level) ? level : mode === 'enforce' ? 'restricted' : 'privileged',
+    version: minor === undefined ? undefined : Number(minor),
+  };
+}
+
+export const isStricter = (a: Standard, b: Standard): boolean =>
+  levels.indexOf(a.level) > levels.indexOf(b.level);
+
+/**
+ * `defaults`: where the labels say nothing. Whose labels enforce something and do not say what to warn of is warned of the same:
+ * Deployments are not refused.
+ */
+export function standardsOf(own: Labels, defaults: Labels = {}): Standards {
+  const labels = { ...defaults, ...own };
+  const [enforce, audit, warn] = [
+    standardOf(labels, 'enforce'),
+    standardOf(labels, 'audit'),
+    standardOf(labels, 'warn'),
+  ];
+  const follows =
+    own[`${prefix}warn`] === undefined &&
+    isLevel(own[`${prefix}enforce`] ?? '') &&
+    isStricter(enforce, warn);
+  if (!follows) return { enforce, audit, warn };
+  const { version } = own[`${prefix}warn-version`] === undefined ? enforce : warn;
+  return { enforce, audit, warn: { level: enforce.level, version } };
+}
+
+/** `enforce=baseline:latest, warn=restricted:v1.30`: what the labels ask for. */
+export const askedBy = (labels: Labels): string =>
+  modes
+    .filter((mode) => [mode, `${mode}-version`].some((name) => labels[prefix + name] !== undefined))
+    .map((mode) => [mode, standardOf(labels, mode)] as const)
+    .filter(([, { level }]) => level !== 'privileged')
+    .map(([mode, standard]) => `${mode}=${standardText(standard)}`)
+    .join(', ');
+
+export function labelErrors(labels: Labels): FieldError[] {
+  const errors: FieldError[] = [];
+  const check = (name: string, isFine: (text: string) => boolean, why: string): void => {
+    const value = labels[prefix + name];
+    if (value !== undefined && !isFine(value))
+      errors.push(invalid(`metadata.labels[${prefix}${name}]`, value, why));
+  };
+  for (const mode of modes) {
+    check(mode, isLevel, `must be one of ${levels.join(', ')}`);
+    check(
+      `${mode}-version`,
+      (text) => text === 'latest' || /^v1\.(?:0|[1-9]\d*)$/.test(text),
+      'must be "latest" or "v1.x"',
+    );
+  }
+  return errors;
+}

@@ -1,0 +1,82 @@
+// The type of an AdmissionReview's answer. It is no kind that the server stores, so the schemas do not have it; an answer that does not
+// fit it counts as none, in the decoder's words.
+import type { JsonObject } from '../../apimachinery/kube-object.js';
+import type { Field, LeafKind, Type } from '../../apimachinery/compiled-type.js';
+import { decodeProblem } from '../../schema/decode-error.js';
+
+const open = { scalar: undefined, map: undefined, list: undefined } as const;
+const leaf = (kind: LeafKind, goType: string = kind): Type => ({ ...open, goType, leaf: kind });
+
+const mapOf = (goType: string, members: Readonly<Record<string, Type>>, others?: Type): Type => ({
+  ...open,
+  goType,
+  leaf: undefined,
+  map: {
+    isStruct: others === undefined,
+    fields: new Map(Object.entries(members).map(([name, type]) => [name, fieldOf(name, type)])),
+    keepsUnknown: false,
+    isAtomic: false,
+    others,
+    zeros: [],
+    defaults: new Map(),
+    withDefaultsBelow: new Map(),
+  },
+});
+
+const fieldOf = (name: string, type: Type): Field => ({
+  type,
+  element: `f:${name}`,
+  zero: undefined,
+  isRequired: false,
+  isNullable: false,
+  patchStrategy: '',
+  patchMergeKey: '',
+});
+
+const listOf = (item: Type): Type => ({
+  ...open,
+  goType: `[]${item.goType}`,
+  leaf: undefined,
+  list: { item, kind: 'atomic', keys: [], sortedKeys: [] },
+});
+
+const string = leaf('string');
+
+const cause = mapOf('v1.StatusCause', {
+  reason: leaf('string', 'v1.CauseType'),
+  message: string,
+  field: string,
+});
+
+const details = mapOf('v1.StatusDetails', {
+  name: string,
+  group: string,
+  kind: string,
+  uid: leaf('string', 'types.UID'),
+  causes: listOf(cause),
+  retryAfterSeconds: leaf('int32'),
+});
+
+const status = mapOf('v1.Status', {
+  status: string,
+  message: string,
+  reason: leaf('string', 'v1.StatusReason'),
+  details,
+  code: leaf('int32'),
+});
+
+const response = mapOf('v1.AdmissionResponse', {
+  uid: leaf('string', 'types.UID'),
+  allowed: leaf('bool'),
+  status,
+  patch: leaf('bytes', '[]uint8'),
+  patchType: leaf('string', 'v1.PatchType'),
+  auditAnnotations: mapOf('map[string]string', {}, string),
+  warnings: listOf(string),
+});
+
+const review = mapOf('v1.AdmissionReview', { kind: string, apiVersion: string, response });
+
+/** Undefined when it fits. */
+export const answerProblem = (answer: JsonObject): string | undefined =>
+  decodeProblem(answer, review);

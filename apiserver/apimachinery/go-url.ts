@@ -1,0 +1,86 @@
+// A URL taken apart, as Go does for requests: it begins with a scheme or a slash. Go reads it twice, first with its fragment, so that
+// one counts as part of the path there, and once more without.
+import { parseIp } from './ip.js';
+
+export interface UrlParts {
+  readonly scheme: string;
+  /** With its port. */
+  readonly host: string;
+  readonly path: string;
+  readonly query: string;
+}
+
+type Problem = string;
+
+/** A text says what is wrong. */
+export function readUrl(text: string): UrlParts | Problem {
+  const [plain = ''] = text.split('#', 1);
+  const asRequest = partsOf(text, true);
+  const parts = typeof asRequest === 'string' ? asRequest : partsOf(plain, false);
+  return typeof parts === 'string' ? `parse ${JSON.stringify(text)}: ${parts}` : parts;
+}
+
+/** By the first of the two readings alone. */
+export const isRequestUri = (text: string): boolean => typeof partsOf(text, true) !== 'string';
+
+const control = /[\0-\x1f\x7f]/;
+const shape = /^(?:([a-z][a-z0-9+.-]*):)?([^?]*)\??([^]*)$/i;
+
+function partsOf(text: string, isRequest: boolean): UrlParts | Problem {
+  if (control.test(text)) return 'net/url: invalid control character in URL';
+  if (text === '') return 'empty url';
+  if (text.startsWith(':')) return 'missing protocol scheme';
+  const [, given = '', rest = '', query = ''] = shape.exec(text) ?? [];
+  const scheme = given.toLowerCase();
+  if (text === '*') return { scheme, host: '', path: text, query };
+  if (!rest.startsWith('/'))
+    return scheme === '' ? 'invalid URI for request' : { scheme, host: '', path: '', query };
+  const hasHost =
+    rest.startsWith('//') && (scheme !== '' || !(isRequest || rest.startsWith('///')));
+  const end = hasHost ? (rest + '/').indexOf('/', 2) : 0;
+  const authority = hasHost ? rest.slice(2, end) : '';
+  const path = rest.slice(end);
+  const at = authority.lastIndexOf('@');
+  const host = authority.slice(at + 1);
+  const problem =
+    hostProblem(scheme, host) ??
+    userProblem(authority.slice(0, Math.max(0, at))) ??
+    escapeProblem(path);
+  return problem ?? { scheme, host, path, query };
+}
+
+const escapeProblem = (text: string): Problem | undefined => {
+  const wrong = /%(?![0-9a-f]{2}).{0,2}/i.exec(text)?.[0];
+  return wrong === undefined ? undefined : `invalid URL escape ${JSON.stringify(wrong)}`;
+};
+
+const userProblem = (user: string): Problem | undefined =>
+  /^[\w.:~!$&'()*+,;=%@-]*$/.test(user) ? escapeProblem(user) : 'net/url: invalid userinfo';
+
+function hostProblem(scheme: string, host: string): Problem | undefined {
+  const bracket = host.lastIndexOf('[');
+  if (bracket > 0) return 'invalid IP-literal';
+  const close = host.lastIndexOf(']');
+  if (bracket === 0 && close < 0) return "missing ']' in host";
+  // Databases are reached at lists of hosts, each with a port: only the last is looked at.
+  const isStrict = scheme === 'http' || scheme === 'https';
+  const colon = isStrict ? host.indexOf(':') : host.lastIndexOf(':');
+  const port = bracket === 0 ? host.slice(close + 1) : colon < 0 ? '' : host.slice(colon);
+  if (!/^(:\d*)?$/.test(port)) return `invalid port ${JSON.stringify(port)} after host`;
+  if (bracket === 0) return addressProblem(host.slice(1, close));
+  const escape = /%(?!25|[89a-f][0-9a-f]).{0,2}/i.exec(host)?.[0];
+  if (escape !== undefined) return `invalid URL escape ${JSON.stringify(escape)}`;
+  const character = /[ #/?@\\^`{|}]/.exec(host)?.[0];
+  return character === undefined
+    ? undefined
+    : `invalid character ${JSON.stringify(character)} in host name`;
+}
+
+/** A zone follows `%25`. */
+function addressProblem(given: string): Problem | undefined {
+  const [address = ''] = given.split('%25', 1);
+  if (address.includes(':') && parseIp(address) !== undefined) return undefined;
+  return /^[\d.]+$/.test(address)
+    ? 'invalid IP-literal'
+    : `invalid host: ParseAddr(${JSON.stringify(address)}): unable to parse IP`;
+}

@@ -1,0 +1,178 @@
+// JSON in and out. Nothing is lost on the way: integers beyond 2^53 are bigint, `__proto__` is a key like any
+// other, nesting is bounded. parseJson takes the engine's parser whenever that one cannot lose anything.
+import { endOfString } from './escape.js';
+import { setKey } from './keys.js';
+import { JsonParser, type WholeFloat } from './parser.js';
+import { JsonSyntaxError } from './syntax-error.js';
+import type { Json, JsonObject } from '../kube-object.js';
+
+export { setKey } from './keys.js';
+export { integerFromText } from './number.js';
+export type { WholeFloat } from './parser.js';
+export { JsonSyntaxError } from './syntax-error.js';
+
+/** Deeper documents are refused: a limit far above any manifest and far below the call stack's. */
+export const jsonDepthMax = 1000;
+
+/** metadata, managedFields, an entry, fieldsV1: so much deeper than an object its owned fields may lie. */
+export const ownedDepthMax = jsonDepthMax + 4;
+
+export interface ParseOptions {
+  readonly depthMax?: number;
+  /** Called for repeated keys, the first 1000 times, with its full path (`spec.containers[0].name`). The last value wins. */
+  readonly onDuplicate?: (path: string) => void;
+  /** Receives the first 1,000 numbers like `45.0`, which the result cannot tell from integers. */
+  readonly wholeFloats?: WholeFloat[];
+}
+
+// What JSON.parse would lose: digits beyond a double's, half surrogate pairs, exponents that overflow. An exponent ends its number:
+// `e123` also stands in every fifth uid.
+const lossy = /\d{16}|\\u[dD][89a-fA-F]|\d[eE]\+?\d{3,}(?:[\s,\]}]|$)/;
+
+/** Throws JsonSyntaxError. */
+export function parseJson(text: string, options: ParseOptions = {}): Json {
+  const depthMax = options.depthMax ?? jsonDepthMax;
+  const { onDuplicate, wholeFloats } = options;
+  const isPlain = onDuplicate === undefined && wholeFloats === undefined;
+  if (isPlain && !lossy.test(text) && isShallow(text, depthMax)) {
+    try {
+      // JSON.parse is declared to return any.
+      return JSON.parse(text) as Json;
+    } catch {
+      // Parsed again below for an error in the expected words.
+    }
+  }
+  return new JsonParser(text, depthMax, onDuplicate, wholeFloats).parse();
+}
+
+/**
+ * What this server printed itself, an object with its managedFields: it must stay readable, so the limit for what
+ * clients send does not apply.
+ */
+export const parseOwnJson = (text: string): Json =>
+  parseJson(text, { depthMax: 2 * ownedDepthMax });
+
+/** Few opening brackets cannot be too deep; of many the depth is counted, as every owned field has a pair. */
+const isShallow = (text: string, depthMax: number): boolean =>
+  (hasAtMost(text, '{', depthMax >> 1) && hasAtMost(text, '[', depthMax >> 1)) ||
+  isWithin(text, depthMax);
+
+function hasAtMost(text: string, bracket: string, max: number): boolean {
+  let count = 0;
+  for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1))
+    if (++count > max) return false;
+  return true;
+}
+
+/** Exact for JSON; of what is none the parser speaks. */
+function isWithin(text: string, depthMax: number): boolean {
+  let depth = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === 0x22) at = endOfString(text, at);
+    else if (code === 0x7b || code === 0x5b) {
+      if (++depth > depthMax) return false;
+    } else if (code === 0x7d || code === 0x5d) depth--;
+  }
+  return true;
+}
+
+/**
+ * Writes JSON with `indent` spaces per level, or compact JSON by default. Undefined fields are left
+ * out, and a bigint is written exactly.
+ */
+export function stringifyJson(value: Json, indent?: number): string {
+  try {
+    return JSON.stringify(value, undefined, indent);
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    return indent ? writeExact(value, '\n', ' '.repeat(indent)) : writeExact(value, '', '');
+  }
+}
+
+/** Handles the few documents that hold a bigint, which JSON.stringify rejects. */
+function writeExact(value: Json, newline: string, step: string): string {
+  if (typeof value === 'bigint') return value.toString();
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  const inner = newline + step;
+  const enclose = (open: string, parts: readonly string[], close: string): string =>
+    parts.length === 0 ? open + close : open + inner + parts.join(`,${inner}`) + newline + close;
+  if (Array.isArray(value)) {
+    const items = value.map((item) => writeExact(item, inner, step));
+    return enclose('[', items, ']');
+  }
+  const colon = step === '' ? ':' : ': ';
+  const fields: string[] = [];
+  for (const [key, field] of Object.entries(value))
+    if (field !== undefined)
+      fields.push(JSON.stringify(key) + colon + writeExact(field, inner, step));
+  return enclose('{', fields, '}');
+}
+
+/** A deep copy that shares nothing. Undefined members are dropped. */
+export function cloneJson<T extends Json>(value: T): T;
+export function cloneJson(value: Json): Json {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => cloneJson(item));
+  const copy: JsonObject = {};
+  for (const key of Object.keys(value)) {
+    const member = value[key];
+    if (member !== undefined) setKey(copy, key, cloneJson(member));
+  }
+  return copy;
+}
+
+/**
+ * What a program made, as JSON of its own: dates are text, undefined members are left out, as JSON.stringify has it.
+ * Throws JsonSyntaxError when it is deeper than a document may be, or a circle.
+ */
+export function toJson(value: unknown, depth = 0): Json {
+  if (typeof value === 'number') return Number.isFinite(value) ? value : null;
+  if (typeof value === 'string' || typeof value === 'boolean' || typeof value === 'bigint')
+    return value;
+  if (typeof value !== 'object' || value === null) return null;
+  if (depth > jsonDepthMax) throw new JsonSyntaxError('exceeded max depth', 0);
+  if ('toJSON' in value && typeof value.toJSON === 'function')
+    return toJson(Reflect.apply(value.toJSON, value, []), depth + 1);
+  if (Array.isArray(value)) return value.map((item) => toJson(item, depth + 1));
+  const copy: JsonObject = {};
+  for (const key of Object.keys(value)) {
+    const member: unknown = Reflect.get(value, key);
+    if (member !== undefined && typeof member !== 'function')
+      setKey(copy, key, toJson(member, depth + 1));
+  }
+  return copy;
+}
+
+/** Deep equality; an undefined member equals an absent one, 1n equals 1, order of keys does not matter. */
+export function equalJson(a: Json | undefined, b: Json | undefined): boolean {
+  if (a === b) return true;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null)
+    return isSameNumber(a, b);
+  if (Array.isArray(a) || Array.isArray(b)) {
+    if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
+    return a.every((item, index) => equalJson(item, b[index]));
+  }
+  return (
+    isSubset(a, b) &&
+    Object.keys(b).every((key) => ownValue(a, key) !== undefined || b[key] === undefined)
+  );
+}
+
+const isSameNumber = (a: Json | undefined, b: Json | undefined): boolean =>
+  (typeof a === 'bigint' && typeof b === 'number' && Number.isInteger(b) && BigInt(b) === a) ||
+  (typeof b === 'bigint' && typeof a === 'number' && isSameNumber(b, a));
+
+/** What a plain read gives for `constructor` or `__proto__` is no member. */
+export const ownValue = <Value>(
+  object: Readonly<Record<string, Value>>,
+  key: string,
+): Value | undefined => (Object.hasOwn(object, key) ? object[key] : undefined);
+
+function isSubset(a: JsonObject, b: JsonObject): boolean {
+  for (const key of Object.keys(a)) {
+    const member = a[key];
+    if (member !== undefined && !equalJson(member, ownValue(b, key))) return false;
+  }
+  return true;
+}

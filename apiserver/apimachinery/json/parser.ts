@@ -1,0 +1,245 @@
+// JsonParser: a strict JSON reader that loses nothing. Unlike JSON.parse it keeps integers beyond 2^53 (as
+// bigint), bounds nesting, reports repeated keys with their full path, and words its errors as Go's decoder.
+// json.ts decides when it is needed. The hot paths are methods of one class; what is rare is in json-*.ts.
+import { endOfHexDigits, endOfString, escapedString, shortEscapes } from './escape.js';
+import { keyPath, setKey } from './keys.js';
+import { integerFromText } from './number.js';
+import { JsonSyntaxError, unexpectedCharacter, unexpectedEnd } from './syntax-error.js';
+import type { Json, JsonObject } from '../kube-object.js';
+
+/** More are not told, and none after so much text: each path may be as long as the body. */
+const duplicatesMax = 1_000;
+const toldLengthMax = 64 * 1024;
+
+/** A body may be megabytes of blanks: the engine goes over many of them ten times as fast as a loop here. */
+const blanks = /[ \n\r\t]*/y;
+const fewBlanks = 100;
+
+const quote = 0x22;
+const backslash = 0x5c;
+const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
+
+/** A whole number that was written with a fraction or an exponent, such as `45.0` or `8e1`. */
+export interface WholeFloat {
+  readonly path: readonly (string | number)[];
+  readonly literal: string;
+}
+
+const maxWholeFloats = 1_000;
+
+export class JsonParser {
+  readonly #text: string;
+  readonly #depthMax: number;
+  readonly #onDuplicate: ((path: string) => void) | undefined;
+  readonly #wholeFloats: WholeFloat[] | undefined;
+  readonly #path: (string | number)[] = [];
+  #at = 0;
+  #depth = 0;
+  #duplicates = 0;
+  #toldLength = 0;
+
+  constructor(
+    text: string,
+    depthMax: number,
+    onDuplicate: ((path: string) => void) | undefined,
+    wholeFloats?: WholeFloat[],
+  ) {
+    this.#wholeFloats = wholeFloats;
+    this.#text = text;
+    this.#depthMax = depthMax;
+    this.#onDuplicate = onDuplicate;
+  }
+
+  parse(): Json {
+    const value = this.#value();
+    this.#space();
+    if (this.#at < this.#text.length) throw this.#unexpected('after top-level value');
+    return value;
+  }
+
+  #value(): Json {
+    this.#space();
+    const code = this.#text.charCodeAt(this.#at);
+    switch (code) {
+      case quote:
+        return this.#string();
+      case 0x7b:
+        return this.#object();
+      case 0x5b:
+        return this.#array();
+      case 0x74:
+        return this.#literal('true', true);
+      case 0x66:
+        return this.#literal('false', false);
+      case 0x6e:
+        return this.#literal('null', null);
+      default:
+        if (code === 0x2d || isDigit(code)) return this.#number();
+        throw this.#unexpected('looking for beginning of value');
+    }
+  }
+
+  #object(): JsonObject {
+    this.#enter();
+    const object: JsonObject = {};
+    this.#at++;
+    this.#space();
+    if (this.#text.charCodeAt(this.#at) === 0x7d) return this.#leave(object);
+    for (;;) {
+      if (this.#text.charCodeAt(this.#at) !== quote)
+        throw this.#unexpected('looking for beginning of object key string');
+      const key = this.#string();
+      this.#space();
+      if (this.#text.charCodeAt(this.#at) !== 0x3a) throw this.#unexpected('after object key');
+      this.#at++;
+      this.#path[this.#depth - 1] = key;
+      if (Object.hasOwn(object, key)) this.#reportDuplicate();
+      setKey(object, key, this.#value());
+      this.#space();
+      const code = this.#text.charCodeAt(this.#at);
+      if (code === 0x7d) return this.#leave(object);
+      if (code !== 0x2c) throw this.#unexpected('after object key:value pair');
+      this.#at++;
+      this.#space();
+    }
+  }
+
+  #array(): Json[] {
+    this.#enter();
+    this.#at++;
+    this.#space();
+    if (this.#text.charCodeAt(this.#at) === 0x5d) return this.#leave([]);
+    this.#path[this.#depth - 1] = 0;
+    // An empty list gets room for 17 values with its first: of 400,000 lists of one that is much to clean up.
+    const array: Json[] = [this.#value()];
+    for (;;) {
+      this.#space();
+      const code = this.#text.charCodeAt(this.#at);
+      if (code === 0x5d) return this.#leave(array);
+      if (code !== 0x2c) throw this.#unexpected('after array element');
+      this.#at++;
+      this.#path[this.#depth - 1] = array.length;
+      array.push(this.#value());
+    }
+  }
+
+  #enter(): void {
+    if (++this.#depth > this.#depthMax) throw new JsonSyntaxError('exceeded max depth', this.#at);
+  }
+
+  #leave<T>(value: T): T {
+    this.#depth--;
+    this.#at++;
+    return value;
+  }
+
+  #string(): string {
+    const text = this.#text;
+    const start = ++this.#at;
+    for (let at = start; at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (code === quote) {
+        this.#at = at + 1;
+        return text.slice(start, at);
+      }
+      if (code === backslash || code < 0x20) {
+        const end = endOfString(text, start - 1);
+        const value = escapedString(text.slice(start - 1, end + 1));
+        this.#at = value === undefined ? at : end + 1;
+        return value ?? this.#refuseString();
+      }
+    }
+    throw unexpectedEnd(this.#text);
+  }
+
+  /** From its first escape on: the engine has said that something is wrong, but not in the expected words. */
+  #refuseString(): never {
+    const text = this.#text;
+    for (; this.#at < text.length; this.#at++) {
+      const code = text.charCodeAt(this.#at);
+      if (code < 0x20) throw this.#unexpected('in string literal');
+      if (code !== backslash) continue;
+      this.#at++;
+      if (text[this.#at] === 'u') this.#at = endOfHexDigits(text, this.#at + 1) - 1;
+      else if (!shortEscapes.includes(text.charAt(this.#at)) || this.#at === text.length)
+        throw this.#unexpected('in string escape code');
+    }
+    throw unexpectedEnd(text);
+  }
+
+  #number(): number | bigint {
+    const text = this.#text;
+    const start = this.#at;
+    if (text.charCodeAt(this.#at) === 0x2d) this.#at++;
+    if (text.charCodeAt(this.#at) === 0x30) this.#at++;
+    else this.#digits('in numeric literal');
+    let isInteger = true;
+    if (text.charCodeAt(this.#at) === 0x2e) {
+      isInteger = false;
+      this.#at++;
+      this.#digits('after decimal point in numeric literal');
+    }
+    if ((text.charCodeAt(this.#at) | 0x20) === 0x65) {
+      isInteger = false;
+      this.#at++;
+      const sign = text.charCodeAt(this.#at);
+      if (sign === 0x2b || sign === 0x2d) this.#at++;
+      this.#digits('in exponent of numeric literal');
+    }
+    const literal = text.slice(start, this.#at);
+    const value = isInteger ? integerFromText(literal) : Number(literal);
+    const floats = isInteger ? undefined : this.#wholeFloats;
+    if (floats !== undefined && floats.length < maxWholeFloats && Number.isInteger(value))
+      floats.push({ path: this.#path.slice(0, this.#depth), literal });
+    if (typeof value === 'bigint' || Number.isFinite(value)) return value;
+    throw new JsonSyntaxError(
+      `json: cannot unmarshal number ${literal} into Go value of type float64`,
+      start,
+    );
+  }
+
+  #digits(where: string): void {
+    const text = this.#text;
+    let at = this.#at;
+    if (!isDigit(text.charCodeAt(at))) throw this.#unexpected(where);
+    do at++;
+    while (isDigit(text.charCodeAt(at)));
+    this.#at = at;
+  }
+
+  #literal<T extends Json>(word: string, value: T): T {
+    for (let index = 1; index < word.length; index++) {
+      const expected = word.charAt(index);
+      if (this.#text[++this.#at] !== expected)
+        throw this.#unexpected(`in literal ${word} (expecting '${expected}')`);
+    }
+    this.#at++;
+    return value;
+  }
+
+  #space(): void {
+    const end = this.#at + fewBlanks;
+    let code = this.#text.charCodeAt(this.#at);
+    while (code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09) {
+      if (this.#at === end) {
+        blanks.lastIndex = end;
+        blanks.test(this.#text);
+        this.#at = blanks.lastIndex;
+        return;
+      }
+      code = this.#text.charCodeAt(++this.#at);
+    }
+  }
+
+  #reportDuplicate(): void {
+    if (this.#onDuplicate === undefined || this.#toldLength > toldLengthMax) return;
+    if (this.#duplicates++ >= duplicatesMax) return;
+    const path = keyPath(this.#path.slice(0, this.#depth));
+    this.#toldLength += path.length;
+    this.#onDuplicate(path);
+  }
+
+  #unexpected(where: string): JsonSyntaxError {
+    return unexpectedCharacter(this.#text, this.#at, where);
+  }
+}

@@ -1,0 +1,186 @@
+// Reads manifest files as kubectl does: YAML documents or a stream of JSON values.
+import { endOfString } from './json/escape.js';
+import { JsonSyntaxError, parseJson } from './json/json.js';
+import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.js';
+import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.js';
+import { LineCounter, YamlSyntaxError } from './yaml/syntax-error.js';
+import { parseYamlDocument } from './yaml/yaml.js';
+
+export { decodeText } from './text-encoding.js';
+
+/** A file cannot be read as manifests. The message names the file, the document and the line. */
+export class ManifestError extends Error {
+  override readonly name = 'ManifestError';
+}
+
+export interface SourceDocument {
+  readonly value: Json;
+  /** The position among the file's non-empty documents, from 1. */
+  readonly document: number;
+  /** The line on which the document's content starts, from 1. */
+  readonly line: number;
+}
+
+export interface SourceManifest {
+  readonly object: KubeObject;
+  /** The location for error messages, such as `app.yaml, document 2, line 14`. */
+  readonly source: string;
+}
+
+/** Receives a message about input that kubectl accepts although it loses data. */
+type OnWarning = (message: string) => void;
+
+/** Returns the objects of a file, with lists flattened. Throws ManifestError. */
+export const readManifests = (
+  bytes: Uint8Array,
+  sourceName: string,
+  onWarning?: OnWarning,
+): SourceManifest[] =>
+  readDocuments(bytes, sourceName, onWarning).flatMap((document) =>
+    toManifests(document.value, describeSource(sourceName, document)),
+  );
+
+export const describeSource = (
+  sourceName: string,
+  { document, line }: Omit<SourceDocument, 'value'>,
+): string => `${sourceName}, document ${document}, line ${line}`;
+
+/** Returns the non-empty documents of a file. Throws ManifestError. */
+export function readDocuments(
+  bytes: Uint8Array,
+  sourceName = 'input',
+  onWarning?: OnWarning,
+): SourceDocument[] {
+  const text = decodeText(bytes);
+  const invalid = findEncodingError(bytes, text);
+  if (invalid !== undefined) {
+    const message = `${sourceName}, line ${invalid.line}: ${invalid.reason}`;
+    // kubectl replaces invalid bytes unless a BOM declares the file to be UTF-8.
+    if (hasUtf8Bom(bytes)) throw new ManifestError(message);
+    onWarning?.(`${message} (the invalid bytes are read as U+FFFD)`);
+  }
+  const documents: SourceDocument[] = [];
+  try {
+    for (const { value, line } of parseStream(text))
+      if (value !== null) documents.push({ value, document: documents.length + 1, line });
+  } catch (cause) {
+    if (!(cause instanceof YamlSyntaxError)) throw cause;
+    const message = `${sourceName}, document ${documents.length + 1}, ${cause.message}`;
+    throw new ManifestError(message, { cause });
+  }
+  return documents;
+}
+
+type ParsedValue = Omit<SourceDocument, 'document'>;
+
+/**
+ * A file that starts with `{` is tried as a JSON stream. It may still be YAML in flow style, or one
+ * JSON object followed by YAML, so only a second JSON value rules YAML out.
+ */
+function* parseStream(text: string): Generator<ParsedValue> {
+  const lines = new LineCounter(text);
+  let end = 0;
+  let jsonError: YamlSyntaxError | undefined;
+  for (let count = 0; ; count++) {
+    const start = skipJsonWhitespace(text, end);
+    if (start === text.length) return;
+    if (count < 2 && text[start] !== '{') break;
+    try {
+      const valueEnd = endOfJsonValue(text, start);
+      yield { value: parseJson(text.slice(start, valueEnd)), line: lines.lineAt(start) };
+      end = valueEnd;
+    } catch (cause) {
+      if (!(cause instanceof JsonSyntaxError)) throw cause;
+      const error = new YamlSyntaxError(lines.lineAt(start + cause.offset), cause.message, {
+        cause,
+      });
+      if (count >= 2) throw error;
+      // If the text is not YAML either, this error is the more helpful one for a JSON file.
+      if (/^\{\s*"/.test(text.slice(start)) && !/^---/m.test(text)) jsonError = error;
+      break;
+    }
+  }
+  if (end > 0) end += /^[ \t\r]*\n?/.exec(text.slice(end))?.[0].length ?? 0;
+  try {
+    yield* parseYamlStream(text.slice(end), lines.lineAt(end));
+  } catch (error) {
+    throw jsonError ?? error;
+  }
+}
+
+function skipJsonWhitespace(text: string, from: number): number {
+  let at = from;
+  while (at < text.length && ' \t\r\n'.includes(text.charAt(at))) at++;
+  return at;
+}
+
+function endOfJsonValue(text: string, start: number): number {
+  let depth = 0;
+  for (let at = start; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') at = endOfString(text, at);
+    else if (character === '{' || character === '[') depth++;
+    else if ((character === '}' || character === ']') && --depth === 0) return at + 1;
+  }
+  return text.length;
+}
+
+/**
+ * kubectl splits a file at every line that starts with `---` before it parses anything. So each
+ * document has its own anchors, may start with a BOM, and ends with a line break.
+ */
+function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValue> {
+  const lines = text.replace(/\r?\n$/, '').split(/\r?\n/);
+  const parse = (start: number, end: number): ParsedValue => {
+    const own = lines.slice(start, end);
+    const value = parseYamlDocument(`${own.join('\n')}\n`, { firstLine: firstLine + start });
+    const contentStart = own.findIndex((line) => /^\s*[^\s#]/.test(line));
+    return { value, line: firstLine + start + contentStart };
+  };
+  let start = 0;
+  for (const [index, line] of lines.entries()) {
+    if (!line.startsWith('---')) continue;
+    yield parse(start, index);
+    if (!/^---\s*(?:#|$)/.test(line)) {
+      const reason = 'invalid document separator: only a comment may follow --- on its line';
+      throw new YamlSyntaxError(firstLine + index, reason);
+    }
+    start = index + 1;
+  }
+  yield parse(start, lines.length);
+}
+
+/** Returns the objects of one document, with lists flattened. Throws ManifestError. */
+export function toManifests(value: Json, source: string): SourceManifest[] {
+  if (!isJsonObject(value)) {
+    const found = Array.isArray(value) ? 'a list' : 'a single value';
+    throw new ManifestError(`${source}: expected an object, but found ${found}`);
+  }
+  const apiVersion = typeField(value, 'apiVersion', source);
+  const kind = typeField(value, 'kind', source);
+  const { items, metadata = null } = value;
+  if (items === undefined) {
+    if (metadata !== null && !isJsonObject(metadata))
+      throw new ManifestError(`${source}: metadata must be an object`);
+    return [{ object: { ...value, apiVersion, kind, metadata: metadata ?? {} }, source }];
+  }
+  // kubectl takes any object that has `items` for a list, whatever its kind.
+  if (items !== null && !Array.isArray(items))
+    throw new ManifestError(`${source}: items must be a list`);
+  // The items of a typed list, such as a PodList, do not state their type.
+  const itemType = { apiVersion, kind: kind.replace(/List$/, '') };
+  return (items ?? []).flatMap((item, index) => {
+    const isUntyped = isJsonObject(item) && !item['kind'] && !item['apiVersion'];
+    return toManifests(isUntyped ? { ...item, ...itemType } : item, `${source}, item ${index + 1}`);
+  });
+}
+
+function typeField(object: JsonObject, name: 'apiVersion' | 'kind', source: string): string {
+  const value = object[name] ?? '';
+  if (typeof value !== 'string') throw new ManifestError(`${source}: ${name} must be a string`);
+  if (value !== '') return value;
+  // Text that was copied from a web page, or concatenated, can hide a character in a key.
+  const similar = Object.keys(object).find((key) => key !== name && key.trim() === name);
+  const hint = similar === undefined ? '' : ' (its key contains a BOM or a non-breaking space)';
+  throw new ManifestError(`${source}: ${name} not set${hint}`);
+}

@@ -1,0 +1,108 @@
+// What a selector asks of each key, however often it names the key: an object is matched in the time its labels take,
+// or the keys of the selector, whichever are fewer.
+import type { LabelRequirement } from './label-selector-parser.js';
+
+type Texts = Readonly<Record<string, string>>;
+
+interface Rule {
+  isRequired: boolean;
+  isForbidden: boolean;
+  /** Undefined: any value will do. */
+  accepted: ReadonlySet<string> | undefined;
+  readonly refused: Set<string>;
+  above: bigint | undefined;
+  below: bigint | undefined;
+}
+
+/** Up to so many rules are looked up in the labels, beyond it is the other way round. */
+const fewRules = 8;
+
+export function matcherOf(requirements: readonly LabelRequirement[]): (labels: Texts) => boolean {
+  const rules = rulesOf(requirements);
+  const required = [...rules.values()].filter(({ isRequired }) => isRequired).length;
+  if (rules.size <= fewRules) {
+    const list = [...rules];
+    return (labels) =>
+      list.every(([key, rule]) => fits(rule, Object.hasOwn(labels, key) ? labels[key] : undefined));
+  }
+  return (labels) => {
+    let found = 0;
+    for (const key of Object.keys(labels)) {
+      const rule = rules.get(key);
+      if (rule === undefined) continue;
+      if (!fits(rule, labels[key])) return false;
+      if (rule.isRequired) found += 1;
+    }
+    return found === required;
+  };
+}
+
+function rulesOf(requirements: readonly LabelRequirement[]): ReadonlyMap<string, Rule> {
+  const rules = new Map<string, Rule>();
+  for (const requirement of requirements) {
+    const { key } = requirement;
+    let rule = rules.get(key);
+    if (rule === undefined) rules.set(key, (rule = newRule()));
+    tighten(rule, requirement);
+  }
+  return rules;
+}
+
+const newRule = (): Rule => ({
+  isRequired: false,
+  isForbidden: false,
+  accepted: undefined,
+  refused: new Set(),
+  above: undefined,
+  below: undefined,
+});
+
+function tighten(rule: Rule, { operator, values }: LabelRequirement): void {
+  const [first = ''] = values;
+  switch (operator) {
+    case '!':
+      rule.isForbidden = true;
+      return;
+    case '!=':
+      rule.refused.add(first);
+      return;
+    case 'notin':
+      for (const value of values) rule.refused.add(value);
+      return;
+    case '=':
+      rule.accepted = both(rule.accepted, [first]);
+      break;
+    case 'in':
+      rule.accepted = both(rule.accepted, values);
+      break;
+    case 'gt':
+      if (rule.above === undefined || numberOf(first) > rule.above) rule.above = numberOf(first);
+      break;
+    case 'lt':
+      if (rule.below === undefined || numberOf(first) < rule.below) rule.below = numberOf(first);
+      break;
+    case 'exists':
+  }
+  rule.isRequired = true;
+}
+
+const both = (
+  accepted: ReadonlySet<string> | undefined,
+  values: readonly string[],
+): ReadonlySet<string> =>
+  new Set(accepted === undefined ? values : values.filter((value) => accepted.has(value)));
+
+const numberOf = (text: string): bigint => BigInt(text.replace('+', ''));
+
+function fits(rule: Rule, value: string | undefined): boolean {
+  if (value === undefined) return !rule.isRequired;
+  if (rule.isForbidden || rule.refused.has(value)) return false;
+  return rule.accepted?.has(value) !== false && isBetween(value, rule);
+}
+
+function isBetween(value: string, { above, below }: Rule): boolean {
+  if (above === undefined && below === undefined) return true;
+  if (!/^[+-]?\d+$/.test(value)) return false;
+  const number = numberOf(value);
+  return (above === undefined || number > above) && (below === undefined || number < below);
+}

@@ -1,0 +1,153 @@
+// Label selectors: from the text of a query (`app=web,tier in (a,b)`, read by label-selector-parser.ts) or a LabelSelector object
+// to one `matches`. Field selectors are in field-selector.ts.
+import { ownValue } from '../json/json.js';
+import { required, invalid, violationsMax, type FieldError } from '../validation/field-error.js';
+import { isJsonObject, type Json } from '../kube-object.js';
+import { matcherOf } from './label-matcher.js';
+import { isLabelValue, isQualifiedName } from '../validation/names.js';
+import { parseRequirements, type LabelOperator, type LabelRequirement } from './label-selector-parser.js';
+
+export type { LabelOperator, LabelRequirement } from './label-selector-parser.js';
+
+type Labels = Readonly<Record<string, string>> | undefined;
+
+export interface LabelSelector {
+  matches(labels: Labels): boolean;
+  /** True: matches everything. */
+  readonly empty: boolean;
+  /** As `status.selector` of a Scale prints it: `app=web,tier in (a,b)`, sorted by key. */
+  readonly text: string;
+}
+
+const everything: LabelSelector = { matches: () => true, empty: true, text: '' };
+const nothing: LabelSelector = { matches: () => false, empty: false, text: '' };
+
+export function parseLabelSelector(text: string): LabelSelector {
+  if (text.trim() === '') return everything;
+  return selectorOf(parseRequirements(text));
+}
+
+const jsonOperators: Readonly<Record<string, LabelOperator>> = {
+  In: 'in',
+  NotIn: 'notin',
+  Exists: 'exists',
+  DoesNotExist: '!',
+};
+
+/**
+ * A selector from a LabelSelector field (or a plain label map, as Services and ReplicationControllers have, given
+ * as `{matchLabels}`). Absent selects nothing, `{}` everything. Assumes validateLabelSelector was passed.
+ */
+export function labelSelectorFrom(selector: Json | undefined): LabelSelector {
+  if (!isJsonObject(selector)) return nothing;
+  const requirements: LabelRequirement[] = [];
+  const { matchLabels, matchExpressions } = selector;
+  if (isJsonObject(matchLabels)) {
+    for (const [key, value] of Object.entries(matchLabels))
+      if (typeof value === 'string') requirements.push({ key, operator: '=', values: [value] });
+  }
+  if (Array.isArray(matchExpressions)) {
+    for (const expression of matchExpressions) {
+      if (!isJsonObject(expression)) return nothing;
+      const { key, operator, values } = expression;
+      const known = typeof operator === 'string' ? ownValue(jsonOperators, operator) : undefined;
+      if (typeof key !== 'string' || known === undefined) return nothing;
+      requirements.push({ key, operator: known, values: textsOf(values) });
+    }
+  }
+  return selectorOf(requirements);
+}
+
+const textsOf = (values: Json | undefined): string[] =>
+  Array.isArray(values) ? values.filter((value) => typeof value === 'string') : [];
+
+/** What is wrong with a LabelSelector field at `field`. */
+export function validateLabelSelector(selector: Json | undefined, field: string): FieldError[] {
+  if (!isJsonObject(selector)) return [];
+  const errors: FieldError[] = [];
+  const { matchLabels, matchExpressions } = selector;
+  if (isJsonObject(matchLabels)) {
+    const at = `${field}.matchLabels`;
+    for (const [key, value] of Object.entries(matchLabels)) {
+      if (errors.length >= violationsMax) break;
+      errors.push(...isQualifiedName(key).map((why) => invalid(at, key, why)));
+      if (typeof value === 'string')
+        errors.push(...isLabelValue(value).map((why) => invalid(at, value, why)));
+    }
+  }
+  if (Array.isArray(matchExpressions)) {
+    for (const [index, expression] of matchExpressions.entries()) {
+      if (errors.length >= violationsMax) break;
+      errors.push(...validateRequirement(expression, `${field}.matchExpressions[${index}]`));
+    }
+  }
+  return errors;
+}
+
+/** One of `matchExpressions`: a key, an operator and values. */
+export function validateRequirement(expression: Json, field: string): FieldError[] {
+  if (!isJsonObject(expression)) return [];
+  const { key, operator, values } = expression;
+  const texts = textsOf(values);
+  const errors: FieldError[] = [];
+  if (operator === 'In' || operator === 'NotIn') {
+    if (texts.length === 0)
+      errors.push(
+        required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'"),
+      );
+  } else if (operator === 'Exists' || operator === 'DoesNotExist') {
+    if (texts.length > 0) {
+      errors.push({
+        reason: 'FieldValueForbidden',
+        field: `${field}.values`,
+        message: "Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
+      });
+    }
+  } else {
+    errors.push(invalid(`${field}.operator`, operator ?? '', 'not a valid selector operator'));
+  }
+  const keyText = typeof key === 'string' ? key : '';
+  errors.push(...isQualifiedName(keyText).map((why) => invalid(`${field}.key`, keyText, why)));
+  for (const [index, value] of texts.entries()) {
+    if (errors.length >= violationsMax) break;
+    for (const why of isLabelValue(value))
+      errors.push(invalid(`${field}.values[${index}]`, value, why));
+  }
+  return errors;
+}
+
+function selectorOf(requirements: readonly LabelRequirement[]): LabelSelector {
+  if (requirements.length === 0) return everything;
+  const matches = matcherOf(requirements);
+  return {
+    matches: (labels) => matches(labels ?? noLabels),
+    empty: false,
+    get text() {
+      return [...requirements]
+        .sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
+        .map(textOf)
+        .join(',');
+    },
+  };
+}
+
+const noLabels: Readonly<Record<string, string>> = {};
+
+function textOf({ key, operator, values }: LabelRequirement): string {
+  switch (operator) {
+    case '=':
+    case '!=':
+      return `${key}${operator}${values[0] ?? ''}`;
+    case 'in':
+    case 'notin':
+      return `${key} ${operator} (${[...values].sort().join(',')})`;
+    case 'exists':
+      return key;
+    case '!':
+      return `!${key}`;
+    case 'gt':
+      return `${key}>${values[0] ?? ''}`;
+    case 'lt':
+      return `${key}<${values[0] ?? ''}`;
+  }
+}

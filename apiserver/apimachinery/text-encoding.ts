@@ -1,0 +1,41 @@
+// Decodes a user's file. Like kubectl, it reads UTF-8, and UTF-16 with a byte order mark (BOM).
+import { YamlSyntaxError } from './yaml/syntax-error.js';
+
+const isUtf16Le = (bytes: Uint8Array): boolean => bytes[0] === 0xff && bytes[1] === 0xfe;
+const isUtf16Be = (bytes: Uint8Array): boolean => bytes[0] === 0xfe && bytes[1] === 0xff;
+
+export const hasUtf8Bom = (bytes: Uint8Array): boolean =>
+  bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
+
+/** Decodes a file and drops its leading BOM. Invalid bytes become U+FFFD, as they do in kubectl. */
+export function decodeText(bytes: Uint8Array): string {
+  const encoding = isUtf16Le(bytes) ? 'utf-16le' : isUtf16Be(bytes) ? 'utf-16be' : 'utf-8';
+  return new TextDecoder(encoding).decode(bytes);
+}
+
+/**
+ * Describes the first byte that is not valid UTF-8, with its line. Returns undefined if the file
+ * is valid UTF-8, or UTF-16. `text` is the result of decodeText.
+ */
+export function findEncodingError(
+  bytes: Uint8Array,
+  text: string,
+): { readonly line: number; readonly reason: string } | undefined {
+  if (!text.includes('\ufffd') || isUtf16Le(bytes) || isUtf16Be(bytes)) return undefined;
+  const encoded = Buffer.from(hasUtf8Bom(bytes) ? `\ufeff${text}` : text);
+  if (encoded.equals(bytes)) return undefined;
+  const offset = encoded.findIndex((byte, at) => byte !== bytes[at]);
+  const line = encoded.toString('latin1', 0, offset).split('\n').length;
+  return {
+    line,
+    reason: 'invalid UTF-8; if the file is Latin-1 or Windows-1252, save it as UTF-8',
+  };
+}
+
+/** Decodes a YAML request body, in which kube-apiserver rejects invalid UTF-8. */
+export function decodeYamlText(bytes: Uint8Array): string {
+  const text = decodeText(bytes);
+  const invalid = findEncodingError(bytes, text);
+  if (invalid !== undefined) throw new YamlSyntaxError(invalid.line, invalid.reason);
+  return text;
+}

@@ -1,0 +1,240 @@
+// FieldError: one violated field, worded as apimachinery's field.Error; `invalid` joins them into a 422.
+import { ApiError, errorCharactersMax, quote, type StatusCause } from '../api-error.js';
+import type { Json } from '../kube-object.js';
+
+export interface FieldError {
+  readonly reason:
+    | 'FieldValueRequired'
+    | 'FieldValueInvalid'
+    | 'FieldValueNotSupported'
+    | 'FieldValueDuplicate'
+    | 'FieldValueForbidden'
+    | 'FieldValueNotFound'
+    | 'FieldValueTooLong'
+    | 'FieldValueTooMany'
+    | 'FieldValueTypeInvalid'
+    | 'InternalError';
+  readonly field: string;
+  /** Everything after "field: ", e.g. `Invalid value: "A": must be lower case`. */
+  readonly message: string;
+}
+
+/** One object is not told of more; whoever looks for them may stop there. */
+export const violationsMax = 1_000;
+
+export const cutShort: FieldError = {
+  reason: 'FieldValueTooMany',
+  field: '<nil>',
+  message: `Too many: must have at most ${violationsMax} violations; the others are not listed`,
+};
+
+/** A value, or a list of supported ones, is shown so far: a thousand violations may show the same megabyte. */
+const shownCharactersMax = 4_096;
+
+/** How Go prints the bad value inside a message: strings quoted, objects as JSON. */
+export function showValue(value: Json | undefined): string {
+  if (value === undefined || value === null) return 'null';
+  if (typeof value === 'string')
+    return value.length <= shownCharactersMax
+      ? quote(value)
+      : `${quote(value.slice(0, shownCharactersMax))}...`;
+  if (typeof value !== 'object') return String(value);
+  const parts: string[] = [];
+  const room = { left: shownCharactersMax };
+  showJson(value, parts, room);
+  return parts.join('') + (room.left < 0 ? '...' : '');
+}
+
+/** Go's JSON can stand in HTML. */
+const goText = (text: string): string =>
+  JSON.stringify(text).replace(
+    /[<>&\u2028\u2029]/g,
+    (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+
+/** JSON, ended as soon as the room is used up, however much of the value is left. */
+function showJson(value: Json, parts: string[], room: { left: number }): void {
+  const write = (text: string): void => {
+    parts.push(text);
+    room.left -= text.length;
+  };
+  if (typeof value === 'string') write(goText(value.slice(0, shownCharactersMax)));
+  else if (typeof value !== 'object' || value === null) write(String(value));
+  else if (Array.isArray(value)) {
+    write('[');
+    for (const [index, item] of value.entries()) {
+      if (room.left < 0) return;
+      if (index > 0) write(',');
+      showJson(item, parts, room);
+    }
+    write(']');
+  } else {
+    write('{');
+    let isFirst = true;
+    for (const key of Object.keys(value)) {
+      if (room.left < 0) return;
+      const member = value[key];
+      if (member === undefined) continue;
+      write(`${isFirst ? '' : ','}${goText(key.slice(0, shownCharactersMax))}:`);
+      isFirst = false;
+      showJson(member, parts, room);
+    }
+    write('}');
+  }
+}
+
+/** `"a", "b"`, as the end of `supported values: `. */
+export function showSupported(values: readonly string[]): string {
+  let shown = '';
+  for (const value of values) {
+    if (shown.length > shownCharactersMax) return `${shown}, ...`;
+    shown += `${shown === '' ? '' : ', '}${showValue(value)}`;
+  }
+  return shown;
+}
+
+const withDetail = (head: string, detail: string): string =>
+  detail === '' ? head : `${head}: ${detail}`;
+
+export const required = (field: string, detail = ''): FieldError => ({
+  reason: 'FieldValueRequired',
+  field,
+  message: withDetail('Required value', detail),
+});
+
+export const invalid = (field: string, value: Json | undefined, detail: string): FieldError => ({
+  reason: 'FieldValueInvalid',
+  field,
+  message: withDetail(`Invalid value: ${showValue(value)}`, detail),
+});
+
+export const internalFault = (field: string, detail: string): FieldError => ({
+  reason: 'InternalError',
+  field,
+  message: `Internal error: ${detail}`,
+});
+
+/** Of an object or a list that is not shown. */
+export const invalidWhole = (field: string, detail: string): FieldError => ({
+  reason: 'FieldValueInvalid',
+  field,
+  message: withDetail('Invalid value', detail),
+});
+
+/** `supported` is shown in its own order. */
+export const unsupported = (
+  field: string,
+  value: Json | undefined,
+  supported: readonly string[],
+): FieldError => ({
+  reason: 'FieldValueNotSupported',
+  field,
+  message: withDetail(
+    `Unsupported value: ${showValue(value)}`,
+    supported.length === 0 ? '' : `supported values: ${showSupported(supported)}`,
+  ),
+});
+
+/** As most of upstream's lists: sorted. */
+export const notSupported = (
+  field: string,
+  value: Json | undefined,
+  supported: readonly string[],
+): FieldError => unsupported(field, value, [...supported].sort());
+
+export const duplicate = (field: string, value: Json | undefined): FieldError => ({
+  reason: 'FieldValueDuplicate',
+  field,
+  message: `Duplicate value: ${showValue(value)}`,
+});
+
+export const duplicateWhole = (field: string): FieldError => ({
+  reason: 'FieldValueDuplicate',
+  field,
+  message: 'Duplicate value',
+});
+
+export const forbiddenField = (field: string, detail: string): FieldError => ({
+  reason: 'FieldValueForbidden',
+  field,
+  message: withDetail('Forbidden', detail),
+});
+
+export const fieldNotFound = (field: string, value: Json | undefined): FieldError => ({
+  reason: 'FieldValueNotFound',
+  field,
+  message: `Not found: ${showValue(value)}`,
+});
+
+export const tooLong = (field: string, bytesMax: number): FieldError => ({
+  reason: 'FieldValueTooLong',
+  field,
+  message: `Too long: may not be more than ${bytesMax} ${bytesMax === 1 ? 'byte' : 'bytes'}`,
+});
+
+export const tooMany = (field: string, actual: number, max: number): FieldError => ({
+  reason: 'FieldValueTooMany',
+  field,
+  message: `Too many: ${actual}: must have at most ${max} ${max === 1 ? 'item' : 'items'}`,
+});
+
+/**
+ * The schema's checks and a kind's own may find the same fault. Equal errors count once; of two that call a field
+ * required, or its value unsupported, the later stays: the kind's own knows the better words.
+ */
+export function withoutRepeats(errors: readonly FieldError[]): FieldError[] {
+  const kept = new Map<string, FieldError>();
+  for (const error of errors) {
+    const isSettled =
+      error.reason === 'FieldValueRequired' || error.reason === 'FieldValueNotSupported';
+    const identity = `${error.field}\0${error.reason}\0${isSettled ? '' : error.message}`;
+    kept.set(identity, error);
+  }
+  return [...kept.values()];
+}
+
+/** As many as one answer has room for, and a last one that says so when it is not all. */
+function listed(errors: readonly FieldError[]): readonly FieldError[] {
+  let characters = 0;
+  const end = errors.findIndex(({ field, message }, index) => {
+    characters += field.length + message.length;
+    return index > 0 && (index >= violationsMax || characters > errorCharactersMax);
+  });
+  return end < 0 ? errors : [...errors.slice(0, end), cutShort];
+}
+
+/** `field: why`, or `[field: why, field: why]`. */
+export function linesOf(errors: readonly FieldError[]): string {
+  const lines = errors.map((error) => `${error.field}: ${error.message}`);
+  const [first = ''] = lines;
+  return lines.length === 1 ? first : `[${lines.join(', ')}]`;
+}
+
+/** 422 with every cause. `kind` is the object's kind, `name` may be ''. */
+export function invalidObject(
+  kind: { group: string; kind: string },
+  objectName: string,
+  found: readonly FieldError[],
+): ApiError {
+  const name = objectName.slice(0, shownCharactersMax);
+  const errors = listed(withoutRepeats(found));
+  const qualified = kind.group === '' ? kind.kind : `${kind.kind}.${kind.group}`;
+  const causes: StatusCause[] = errors.map(({ reason, message, field }) => ({
+    reason,
+    message,
+    field,
+  }));
+  return new ApiError(
+    422,
+    'Invalid',
+    `${qualified} ${quote(name)} is invalid: ${linesOf(errors)}`,
+    {
+      details: {
+        ...(name === '' ? {} : { name }),
+        ...(kind.group === '' ? {} : { group: kind.group }),
+        kind: kind.kind,
+        causes,
+      },
+    },
+  );
+}

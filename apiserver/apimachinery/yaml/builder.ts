@@ -1,0 +1,207 @@
+// Converts js-yaml's events to a JSON value. js-yaml's own loader would round 64-bit integers,
+// merge keys in another order, and put no limit on the size that aliases expand to.
+import type * as JsYaml from 'js-yaml';
+import type { Event } from 'js-yaml';
+import { cloneJson, setKey } from '../json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../kube-object.js';
+import { LineCounter, YamlSyntaxError } from './syntax-error.js';
+import { resolveKey, resolveScalar } from './scalar.js';
+
+export interface YamlOptions {
+  /** The line number that messages give to the first line of the text. The default is 1. */
+  readonly firstLine?: number;
+  /** Receives `line 4: key "x" already set in map`, at most 100 times. The last value wins. */
+  readonly onDuplicate?: (message: string) => void;
+}
+
+/** kube-apiserver reports no more than this either. */
+const maxDuplicates = 100;
+/** The number of values that aliases may add to a document. */
+const maxAliasedValues = 100_000;
+/** A long string counts as many values, because it costs as much to serialize. */
+const charactersPerValue = 32;
+
+interface Anchor {
+  readonly value: Json;
+  readonly size: number;
+}
+
+type ScalarEvent = Extract<Event, { valueStart: number }>;
+type CollectionEvent = Extract<Event, { start: number; tagStart: number }>;
+
+export class YamlBuilder {
+  readonly #source: string;
+  readonly #events: readonly Event[];
+  readonly #yaml: typeof JsYaml;
+  readonly #onDuplicate: YamlOptions['onDuplicate'];
+  readonly #lines: LineCounter;
+  /** The entry of a collection is undefined until the collection is complete. */
+  readonly #anchors = new Map<string, Anchor | undefined>();
+  /** The index of the next event. The first event only opens the document. */
+  #at = 1;
+  #builtValues = 0;
+  #aliasedValues = 0;
+  #duplicates = 0;
+
+  constructor(source: string, events: readonly Event[], yaml: typeof JsYaml, options: YamlOptions) {
+    this.#source = source;
+    this.#events = events;
+    this.#yaml = yaml;
+    this.#onDuplicate = options.onDuplicate;
+    this.#lines = new LineCounter(source, options.firstLine);
+  }
+
+  build(): Json {
+    const value = this.#isAtEnd() ? null : this.#value();
+    if (this.#at + 1 < this.#events.length) throw this.#error('unexpected end of the document');
+    return value;
+  }
+
+  #isAtEnd(): boolean {
+    const event = this.#events[this.#at];
+    return event === undefined || event.type === this.#yaml.EVENT_ID.POP;
+  }
+
+  #value(): Json {
+    const event = this.#events[this.#at++];
+    const id = this.#yaml.EVENT_ID;
+    this.#builtValues++;
+    if (event?.type === id.SCALAR) return this.#scalar(event);
+    if (event?.type === id.SEQUENCE || event?.type === id.MAPPING) return this.#collection(event);
+    if (event?.type === id.ALIAS) return this.#alias(this.#anchorName(event));
+    throw this.#error('did not find expected node content');
+  }
+
+  /** Kubernetes ignores the tag of a collection. */
+  #collection(event: CollectionEvent): Json {
+    const before = this.#builtValues;
+    const name = event.anchorStart < 0 ? undefined : this.#anchorName(event);
+    if (name !== undefined) this.#anchors.set(name, undefined);
+    const value = event.type === this.#yaml.EVENT_ID.SEQUENCE ? this.#sequence() : this.#mapping();
+    this.#at++;
+    // An anchor of the same name inside the collection comes later in the text, so it stays.
+    if (name !== undefined && this.#anchors.get(name) === undefined)
+      this.#anchors.set(name, { value, size: this.#builtValues - before + 1 });
+    return value;
+  }
+
+  #sequence(): Json[] {
+    const items: Json[] = [];
+    while (!this.#isAtEnd()) items.push(this.#value());
+    return items;
+  }
+
+  /** Entries apply in order, so a merge key (`<<`) overrides the keys above it. */
+  #mapping(): JsonObject {
+    const object: JsonObject = {};
+    while (!this.#isAtEnd()) {
+      const key = this.#key();
+      const valueIndex = this.#at;
+      if (key !== undefined) this.#set(object, key, this.#value(), valueIndex);
+      else {
+        for (const merged of this.#mergedMappings())
+          for (const [name, value] of Object.entries(merged))
+            this.#set(object, name, value ?? null, valueIndex);
+      }
+    }
+    return object;
+  }
+
+  #set(object: JsonObject, key: string, value: Json, valueIndex: number): void {
+    if (Object.hasOwn(object, key) && this.#duplicates++ < maxDuplicates) {
+      const line = this.#lineOfEvent(valueIndex);
+      this.#onDuplicate?.(`line ${line}: key ${JSON.stringify(key)} already set in map`);
+    }
+    setKey(object, key, value);
+  }
+
+  /** Returns undefined for the merge key. */
+  #key(): string | undefined {
+    const event = this.#events[this.#at];
+    if (event?.type !== this.#yaml.EVENT_ID.SCALAR) return this.#keyString(this.#value());
+    this.#at++;
+    this.#builtValues++;
+    const value = this.#scalar(event);
+    if (value === '<<') {
+      const tag = this.#tag(event);
+      if (tag === 'merge' || (tag === undefined && this.#isPlain(event))) return undefined;
+    }
+    return this.#keyString(value);
+  }
+
+  #keyString(value: Json): string {
+    const key = resolveKey(value);
+    if (key !== undefined) return key;
+    const hint = isJsonObject(value) ? '; is this an unrendered {{ template }}?' : '';
+    throw this.#error(`unsupported type of map key${hint}`);
+  }
+
+  /** Returns the mappings of a merge key in the order to apply them: the first of a list wins. */
+  #mergedMappings(): JsonObject[] {
+    const isList = this.#events[this.#at]?.type === this.#yaml.EVENT_ID.SEQUENCE;
+    const value = this.#value();
+    const mappings = isList && Array.isArray(value) ? value.toReversed() : [value];
+    if (mappings.every(isJsonObject)) return mappings;
+    throw this.#error('map merge requires map or sequence of maps as the value');
+  }
+
+  #scalar(event: ScalarEvent): Json {
+    const text = this.#yaml.getScalarValue(this.#source, event);
+    const tag = this.#tag(event);
+    const value = resolveScalar(text, this.#isPlain(event), tag);
+    if (value === undefined) {
+      const type = tag === undefined ? 'a JSON number' : `!!${tag}`;
+      throw this.#error(`cannot decode ${JSON.stringify(text)} as ${type}`);
+    }
+    const extra = typeof value === 'string' ? Math.floor(value.length / charactersPerValue) : 0;
+    this.#builtValues += extra;
+    if (event.anchorStart >= 0)
+      this.#anchors.set(this.#anchorName(event), { value, size: 1 + extra });
+    return value;
+  }
+
+  #alias(name: string): Json {
+    if (!this.#anchors.has(name)) throw this.#error(`unknown anchor '${name}' referenced`);
+    const anchor = this.#anchors.get(name);
+    if (anchor === undefined) throw this.#error(`anchor '${name}' value contains itself`);
+    this.#aliasedValues += anchor.size;
+    this.#builtValues += anchor.size - 1;
+    if (this.#aliasedValues > maxAliasedValues)
+      throw this.#error('document contains excessive aliasing');
+    return cloneJson(anchor.value);
+  }
+
+  #isPlain(event: ScalarEvent): boolean {
+    return event.style === this.#yaml.SCALAR_STYLE.PLAIN;
+  }
+
+  /** Returns `str` for `!!str`, and a custom tag as it is written. */
+  #tag({ tagStart, tagEnd }: ScalarEvent): string | undefined {
+    if (tagStart < 0) return undefined;
+    return this.#source.slice(tagStart, tagEnd).replace(/^!!|^!<tag:yaml\.org,2002:|>$/g, '');
+  }
+
+  #anchorName({ anchorStart, anchorEnd }: { anchorStart: number; anchorEnd: number }): string {
+    return this.#source.slice(anchorStart, anchorEnd);
+  }
+
+  /** An event without a position, such as an empty value, takes that of the event before it. */
+  #lineOfEvent(index: number): number {
+    for (let at = index; at >= 0; at--) {
+      const offset = offsetOf(this.#events[at]);
+      if (offset >= 0) return this.#lines.lineAt(offset);
+    }
+    return this.#lines.lineAt(0);
+  }
+
+  #error(reason: string): YamlSyntaxError {
+    return new YamlSyntaxError(this.#lineOfEvent(this.#at - 1), reason);
+  }
+}
+
+function offsetOf(event: Event | undefined): number {
+  if (event === undefined) return -1;
+  if ('valueStart' in event) return event.valueStart;
+  if ('start' in event) return event.start;
+  return 'anchorStart' in event ? event.anchorStart : -1;
+}

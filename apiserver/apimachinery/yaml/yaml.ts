@@ -1,0 +1,56 @@
+// Reads a YAML document as Kubernetes does. dialect.ts adapts the syntax, js-yaml parses it,
+// and builder.ts converts the parser's events to a JSON value.
+import { createRequire } from 'node:module';
+import type * as JsYaml from 'js-yaml';
+import { jsonDepthMax, JsonSyntaxError, parseJson } from '../json/json.js';
+import type { Json } from '../kube-object.js';
+import { YamlBuilder, type YamlOptions } from './builder.js';
+import { toYaml12 } from './dialect.js';
+import { YamlSyntaxError } from './syntax-error.js';
+
+export { YamlSyntaxError } from './syntax-error.js';
+
+let jsYaml: typeof JsYaml | undefined;
+
+/** The package is loaded on first use, because it costs 10 ms and most servers never read YAML. */
+const loadJsYaml = (): typeof JsYaml =>
+  // Safe because the type is the package's own declaration.
+  (jsYaml ??= createRequire(import.meta.url)('js-yaml') as typeof JsYaml);
+
+/**
+ * Returns the first document of `text`, or null if it is empty. Like kube-apiserver, it ignores
+ * later documents; manifest-reader.ts reads files that have several. Throws YamlSyntaxError.
+ */
+export function parseYamlDocument(text: string, options: YamlOptions = {}): Json {
+  const json = parseJsonInYaml(text);
+  if (json !== undefined) return json;
+  const { firstLine = 1 } = options;
+  const source = toYaml12(text, firstLine);
+  const yaml = loadJsYaml();
+  try {
+    const events = yaml.parseEvents(source, { maxDepth: jsonDepthMax });
+    return new YamlBuilder(source, events, yaml, options).build();
+  } catch (cause) {
+    if (!(cause instanceof yaml.YAMLException)) throw cause;
+    throw new YamlSyntaxError(firstLine + (cause.mark?.line ?? 0), cause.reason, { cause });
+  }
+}
+
+/** Matches what is valid in a JSON string but may be an error or a line break in YAML. */
+const differsInYaml = /\\[u/]|[\u007f-\u009f\u2028\u2029\ufffe\uffff]/;
+
+/**
+ * Programs mostly send JSON, which is also YAML and parses five times as fast. Returns undefined
+ * if the text needs the YAML parser.
+ */
+export function parseJsonInYaml(text: string): Json | undefined {
+  if (!text.startsWith('{') || differsInYaml.test(text)) return undefined;
+  const duplicates: string[] = [];
+  try {
+    const value = parseJson(text, { onDuplicate: (path) => duplicates.push(path) });
+    return duplicates.length > 0 ? undefined : value;
+  } catch (error) {
+    if (error instanceof JsonSyntaxError) return undefined;
+    throw error;
+  }
+}

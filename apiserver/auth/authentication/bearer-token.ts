@@ -1,0 +1,96 @@
+// Bearer token interfaces, and the static tokens of --token-auth-file. As in kube-apiserver, the
+// file has CSV lines of the form `token,user,uid,"group1,group2"`. Tokens are looked up by digest,
+// so that timing does not reveal them.
+import { hash } from 'node:crypto';
+import type { Sender } from '../../webhook-client/fair-limiter.js';
+import type { UserInfo } from '../../apimachinery/user-info.js';
+import { authenticated } from './implied-groups.js';
+
+export interface TokenAuthenticator {
+  /** Returns undefined if the token is unknown. */
+  authenticateToken(token: string): UserInfo | undefined | Promise<UserInfo | undefined>;
+}
+
+/** Notices about a token that is valid but should be replaced. */
+export interface TokenNotes {
+  /** Audit annotations. */
+  readonly annotations: Readonly<Record<string, string>>;
+  /** Warnings for the client. */
+  readonly warnings: readonly string[];
+}
+
+export type TokenVerdict =
+  | {
+      readonly type: 'user';
+      readonly user: UserInfo;
+      readonly audiences: readonly string[];
+      readonly notes?: TokenNotes | undefined;
+    }
+  /** `why` uses kube-apiserver's wording. */
+  | { readonly type: 'refused'; readonly why: string };
+
+/** Authenticates tokens whose audiences are stated by the token itself or by its issuer. */
+export interface TokenJudge {
+  /**
+   * Returns undefined if this authenticator does not recognize the token.
+   * @param audiences The token must be valid for at least one of these.
+   * @param sender The client that presented the token.
+   */
+  authenticate(
+    token: string,
+    audiences: readonly string[],
+    sender?: Sender,
+  ): Promise<TokenVerdict | undefined>;
+}
+
+export class StaticTokens implements TokenAuthenticator {
+  readonly #users: ReadonlyMap<string, UserInfo>;
+
+  constructor(users: ReadonlyMap<string, UserInfo>) {
+    this.#users = new Map([...users].map(([token, user]) => [digest(token), user]));
+  }
+
+  get users(): readonly UserInfo[] {
+    return [...this.#users.values()];
+  }
+
+  authenticateToken(token: string): UserInfo | undefined {
+    return this.#users.get(digest(token));
+  }
+}
+
+const digest = (token: string): string => hash('sha256', token, 'base64');
+
+/** @throws Error with the line number if a line is invalid. */
+export function parseTokenFile(text: string): Map<string, UserInfo> {
+  const users = new Map<string, UserInfo>();
+  for (const [index, line] of text.split(/\r?\n/).entries()) {
+    if (line.trim() === '' || line.startsWith('#')) continue;
+    const [token = '', name = '', uid, groups = ''] = csvFields(line);
+    if (uid === undefined) {
+      throw new Error(
+        `line ${index + 1}: expected at least 3 columns (token, user name, user uid)`,
+      );
+    }
+    if (token === '') continue;
+    const named = groups
+      .split(',')
+      .map((group) => group.trim())
+      .filter((group) => group !== '');
+    users.set(token, { name, uid, groups: authenticated(name, named), extra: {} });
+  }
+  return users;
+}
+
+/** Splits one line into RFC 4180 fields. A doubled quote inside quotes is a literal quote. */
+function csvFields(line: string): string[] {
+  const fields: string[] = [];
+  const field = /\s*(?:"((?:[^"]|"")*)"|([^,]*))(,|$)/y;
+  for (;;) {
+    const match = field.exec(line);
+    if (match === null) return fields;
+    const [, quoted, plain = '', separator] = match;
+    fields.push(quoted === undefined ? plain.trim() : quoted.replaceAll('""', '"'));
+    if (separator !== ',') return fields;
+  }
+}

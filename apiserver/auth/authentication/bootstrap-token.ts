@@ -1,0 +1,79 @@
+// Authenticates bootstrap tokens (KEP-130), which new nodes use to request a certificate. A token
+// has the format `ID.SECRET` and is stored in the Secret kube-system/bootstrap-token-ID. It is
+// valid until it expires or the Secret is deleted.
+import { timingSafeEqual } from 'node:crypto';
+import type { Clock } from '../../../store/index.js';
+import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import { parseTime } from '../../apimachinery/time.js';
+import { authenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
+import type { FindObject } from './bound-object-lookup.js';
+import type { TokenAuthenticator } from './bearer-token.js';
+
+const form = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
+export const bootstrapTokenType = 'bootstrap.kubernetes.io/token';
+const everybody = 'system:bootstrappers';
+const groupForm = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
+
+export class BootstrapTokens implements TokenAuthenticator {
+  readonly #clock: Pick<Clock, 'now'>;
+  #find: FindObject = () => undefined;
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
+  }
+
+  /** Sets the Secret lookup. No token is accepted before this call. */
+  open(find: FindObject): void {
+    this.#find = find;
+  }
+
+  async authenticateToken(token: string): Promise<UserInfo | undefined> {
+    const [, id = '', secret = ''] = form.exec(token) ?? [];
+    if (id === '') return undefined;
+    const found = await this.#find('secrets', `kube-system/bootstrap-token-${id}`);
+    if (found === undefined) return undefined;
+    const object = found.read();
+    const data = bootstrapData(object);
+    const isGood =
+      object['type'] === bootstrapTokenType &&
+      object.metadata.deletionTimestamp === undefined &&
+      isSame(data['token-secret'] ?? '', secret) &&
+      data['token-id'] === id &&
+      data['usage-bootstrap-authentication'] === 'true' &&
+      expiryOf(data) > this.#clock.now();
+    const more = (data['auth-extra-groups'] ?? '').split(',').filter((group) => group !== '');
+    // An invalid extra group invalidates the whole token, so that the misconfiguration is noticed.
+    if (!isGood || !more.every((group) => groupForm.test(group))) return undefined;
+    const groups = [...new Set([everybody, ...more])].sort();
+    return {
+      name: `system:bootstrap:${id}`,
+      uid: '',
+      groups: [...groups, authenticatedGroup],
+      extra: {},
+    };
+  }
+}
+
+/** Returns the base64-decoded data of a Secret. */
+export function bootstrapData(secret: KubeObject): Readonly<Record<string, string>> {
+  const data = isJsonObject(secret['data']) ? secret['data'] : {};
+  return Object.fromEntries(
+    Object.entries(data).map(([name, value]) => [
+      name,
+      typeof value === 'string' ? Buffer.from(value, 'base64').toString() : '',
+    ]),
+  );
+}
+
+/**
+ * Returns the expiration in Unix milliseconds. An unparsable time counts as expired, and a token
+ * without one never expires.
+ */
+export function expiryOf({ expiration = '' }: Readonly<Record<string, string>>): number {
+  return expiration === '' ? Infinity : (parseTime(expiration) ?? 0);
+}
+
+function isSame(a: string, b: string): boolean {
+  const [one, other] = [Buffer.from(a), Buffer.from(b)];
+  return one.length === other.length && timingSafeEqual(one, other);
+}

@@ -1,0 +1,29 @@
+// Lets token authenticators look up the objects that a token is bound to.
+import type { StoredEntry } from '../../storage/cache/entry.js';
+
+/** Finds a core/v1 object by `name` or `namespace/name`. Returns undefined if it does not exist. */
+export type FindObject = (
+  plural: string,
+  path: string,
+) => StoredEntry | Promise<StoredEntry | undefined> | undefined;
+
+/** The UID and deletion state of a bound object. */
+export interface Life {
+  readonly uid: string;
+  readonly deletionTimestamp: string | undefined;
+}
+
+/**
+ * Caches the state per entry, because it is needed for every request with a bound token, and
+ * reading a Pod's metadata can mean scanning a megabyte of managedFields.
+ */
+const lives = new WeakMap<StoredEntry, Life>();
+
+export function lifeOf(entry: StoredEntry): Life {
+  const known = lives.get(entry);
+  if (known !== undefined) return known;
+  const { uid = '', deletionTimestamp } = entry.metadata;
+  const life = { uid, deletionTimestamp };
+  lives.set(entry, life);
+  return life;
+}

@@ -1,0 +1,85 @@
+// Parses the AuthenticationConfiguration file (apiserver.config.k8s.io), and converts the --oidc-*
+// flags to an equivalent configuration with one issuer.
+import {
+  readConfigFile,
+  struct,
+  texts,
+  versionsOfConfig,
+  type ConfigKind,
+} from '../../../apimachinery/config-file.js';
+import type { JsonObject } from '../../../apimachinery/kube-object.js';
+
+const mapping = struct('PrefixedClaimOrExpression', texts('claim', 'prefix', 'expression'));
+
+const issuer = struct('Issuer', {
+  ...texts('url', 'discoveryURL', 'certificateAuthority', 'audienceMatchPolicy'),
+  ...texts('egressSelectorType'),
+  audiences: { list: 'string' },
+});
+
+const jwt = struct('JWTAuthenticator', {
+  issuer,
+  claimValidationRules: {
+    list: struct('ClaimValidationRule', texts('claim', 'requiredValue', 'expression', 'message')),
+  },
+  claimMappings: struct('ClaimMappings', {
+    username: mapping,
+    groups: mapping,
+    uid: struct('ClaimOrExpression', texts('claim', 'expression')),
+    extra: { list: struct('ExtraMapping', texts('key', 'valueExpression')) },
+  }),
+  userValidationRules: { list: struct('UserValidationRule', texts('expression', 'message')) },
+});
+
+const configuration: ConfigKind = {
+  kinds: { AuthenticationConfiguration: versionsOfConfig('v1alpha1', 'v1beta1', 'v1') },
+  shape: struct('AuthenticationConfiguration', {
+    jwt: { list: jwt },
+    anonymous: struct('AnonymousAuthConfig', {
+      enabled: 'bool',
+      conditions: { list: struct('AnonymousAuthCondition', texts('path')) },
+    }),
+  }),
+};
+
+/** @throws Error if the file is malformed. */
+export const parseConfiguration = (text: string): JsonObject => readConfigFile(text, configuration);
+
+/** The values of the --oidc-* flags. Unset string flags are empty. */
+export interface OidcOptions {
+  readonly issuerUrl: string;
+  readonly clientId: string;
+  readonly usernameClaim: string;
+  readonly usernamePrefix: string;
+  readonly groupsClaim: string;
+  readonly groupsPrefix: string;
+  readonly requiredClaims: Readonly<Record<string, string>>;
+}
+
+/** @param caBundle A PEM bundle, or an empty string to use the system's root CAs. */
+export function configurationOfOptions(options: OidcOptions, authority: string): JsonObject {
+  const { issuerUrl: url, clientId, usernameClaim, groupsClaim, groupsPrefix } = options;
+  return {
+    jwt: [
+      {
+        issuer: { url, audiences: [clientId], certificateAuthority: authority },
+        claimMappings: {
+          username: { claim: usernameClaim, prefix: prefixOf(options) },
+          ...(groupsClaim !== '' && { groups: { claim: groupsClaim, prefix: groupsPrefix } }),
+        },
+        claimValidationRules: Object.entries(options.requiredClaims).map(
+          ([claim, requiredValue]) => ({ claim, requiredValue }),
+        ),
+      },
+    ],
+  };
+}
+
+/**
+ * By default, user names are prefixed with the issuer URL, because only an email address is unique
+ * across issuers.
+ */
+function prefixOf({ issuerUrl, usernameClaim, usernamePrefix }: OidcOptions): string {
+  if (usernamePrefix === '-') return '';
+  return usernamePrefix === '' && usernameClaim !== 'email' ? `${issuerUrl}#` : usernamePrefix;
+}

@@ -1,0 +1,94 @@
+// Validates the standard claims of an ID token: issuer, audience and validity period (OpenID
+// Connect Core 1.0 §3.1.3.7).
+import { ownValue, stringifyJson } from '../../../apimachinery/json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
+import { goList } from '../../authorization/rbac/escalation-check.js';
+import type { IssuerRules } from './issuer-config.js';
+
+/** The clock skew allowed for `nbf`. No skew is allowed for `exp`. */
+const leewayMs = 60_000;
+
+/**
+ * Returns the `iss` claim, or an empty string. Google uses its issuer both with and without the
+ * scheme.
+ */
+export function issuerIn(claims: Json): string {
+  const issuer = isJsonObject(claims) ? ownValue(claims, 'iss') : undefined;
+  if (issuer === 'accounts.google.com') return `https://${issuer}`;
+  return typeof issuer === 'string' ? issuer : '';
+}
+
+/** The zero value of Go's time.Time. */
+const neverMs = Date.parse('0001-01-01T00:00:00Z');
+
+/**
+ * Returns the token's expiration in Unix milliseconds.
+ * @throws Error if a claim is invalid.
+ */
+export function checkClaims(
+  claims: JsonObject,
+  { url, audiences }: Pick<IssuerRules, 'url' | 'audiences'>,
+  nowMs: number,
+): number {
+  const named = audiencesOf(ownValue(claims, 'aud'));
+  const subject = ownValue(claims, 'sub') ?? '';
+  if (typeof subject !== 'string') throw misread(subject, 'sub', 'string');
+  const issuer = issuerIn(claims);
+  if (issuer !== url)
+    throw new Error(
+      `oidc: id token issued by a different provider, expected ${JSON.stringify(url)} got ${JSON.stringify(issuer)}`,
+    );
+  if (!named.some((one) => audiences.includes(one))) {
+    const [only = ''] = audiences;
+    const wanted =
+      audiences.length > 1 ? `in ${goList([...audiences].sort())}` : JSON.stringify(only);
+    throw new Error(`oidc: expected audience ${wanted} got ${goList(named)}`);
+  }
+  const expiresAtMs = timeOf(claims, 'exp') ?? neverMs;
+  if (expiresAtMs < nowMs)
+    throw new Error(`oidc: token is expired (Token Expiry: ${goTime(expiresAtMs)})`);
+  const beginsAtMs = timeOf(claims, 'nbf');
+  if (beginsAtMs !== undefined && nowMs + leewayMs < beginsAtMs)
+    throw new Error(
+      `oidc: current time ${goTime(nowMs)} before the nbf (not before) time: ${goTime(beginsAtMs)}`,
+    );
+  return expiresAtMs;
+}
+
+function audiencesOf(value: Json | undefined): readonly string[] {
+  const named = Array.isArray(value) ? value : value === undefined ? [] : [value];
+  return named.map((one) => {
+    if (typeof one === 'string') return one;
+    throw misread(value ?? null, 'aud', '[]string');
+  });
+}
+
+const jsonNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
+
+/** Reads a time claim, which is in seconds, as Unix milliseconds. */
+function timeOf(claims: JsonObject, name: string): number | undefined {
+  const value = ownValue(claims, name);
+  if (value === undefined || value === null) return undefined;
+  // Some issuers send the number as a string, which Go also accepts.
+  const seconds = typeof value === 'string' && jsonNumber.test(value) ? Number(value) : value;
+  if (typeof seconds === 'number' && Number.isFinite(seconds)) return seconds * 1000;
+  throw new Error(
+    `oidc: failed to unmarshal claims: json: invalid number literal, trying to unmarshal ${JSON.stringify(stringifyJson(value))} into Number`,
+  );
+}
+
+function misread(value: Json, name: string, wanted: string): Error {
+  const found = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
+  return new Error(
+    `oidc: failed to unmarshal claims: json: cannot unmarshal ${found} into Go struct field idToken.${name} of type ${wanted}`,
+  );
+}
+
+/**
+ * Formats a time as Go does. Times beyond the range of a Date (the year 275760) are printed as
+ * seconds.
+ */
+const goTime = (ms: number): string =>
+  Math.abs(ms) > 8.64e15
+    ? `${ms / 1000} s`
+    : `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} +0000 UTC`;

@@ -1,0 +1,106 @@
+// Authenticates a connection by its client certificate. A connection can outlive its certificate
+// or the trust in its CA, and is rejected from then on.
+import type { X509Certificate } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
+import type { UserInfo } from '../../apimachinery/user-info.js';
+import { subjectNames, type SubjectNames } from '../../pki/subject-names.js';
+import { certificatesOf, leadsTo, verifiedChainOf } from './certificate-chain.js';
+import type { FrontProxy } from './request-header.js';
+import { authenticated } from './implied-groups.js';
+
+export type CertificateIdentity =
+  | { readonly type: 'user'; readonly user: UserInfo }
+  | { readonly type: 'anonymous' }
+  | { readonly type: 'refused' }
+  | ProxyIdentity;
+
+/** A front proxy, which names the user in request headers. */
+export interface ProxyIdentity {
+  readonly type: 'proxy';
+  /** The identity when the headers name no user. One CA may issue both kinds of certificate. */
+  readonly itself: Exclude<CertificateIdentity, ProxyIdentity>;
+}
+
+interface CachedIdentity {
+  readonly identity: CertificateIdentity;
+  readonly expiresAtMs: number;
+  /** The generation of the CA bundles that the identity was checked against. */
+  readonly generation: number;
+}
+
+interface CaBundles {
+  readonly users: readonly X509Certificate[];
+  readonly proxies: readonly X509Certificate[];
+}
+
+const refused = { type: 'refused' } as const;
+const anonymous = { type: 'anonymous' } as const;
+
+export class ClientCertificates {
+  /** Reading a certificate costs more than the rest of a GET. */
+  readonly #cache = new WeakMap<TLSSocket, CachedIdentity>();
+  readonly #frontProxy: FrontProxy | undefined;
+  #userCas: readonly string[] = [];
+  #proxyCas: readonly string[] = [];
+  #parsed: CaBundles | undefined;
+  #generation = 0;
+
+  constructor(frontProxy: FrontProxy | undefined) {
+    this.#frontProxy = frontProxy;
+  }
+
+  /** Replaces the PEM bundles. The change also applies to open connections. */
+  trust(userCas: readonly string[], proxyCas: readonly string[]): void {
+    const isSame = [this.#userCas, this.#proxyCas].join('|') === [userCas, proxyCas].join('|');
+    if (isSame && this.#generation > 0) return;
+    this.#userCas = userCas;
+    this.#proxyCas = proxyCas;
+    this.#parsed = undefined;
+    this.#generation += 1;
+  }
+
+  /** `nowMs` is the system time, because certificates do not follow a simulated clock. */
+  identify(socket: TLSSocket, nowMs: number): CertificateIdentity {
+    let cached = this.#cache.get(socket);
+    if (cached?.generation !== this.#generation) {
+      cached = { ...this.#read(socket, nowMs), generation: this.#generation };
+      this.#cache.set(socket, cached);
+    }
+    return nowMs > cached.expiresAtMs ? refused : cached.identity;
+  }
+
+  #read(socket: TLSSocket, nowMs: number): Omit<CachedIdentity, 'generation'> {
+    const { subject, valid_to: validTo, fingerprint256: digest } = socket.getPeerCertificate();
+    const fields: unknown = subject;
+    if (typeof fields !== 'object' || fields === null)
+      return { identity: anonymous, expiresAtMs: Number.MAX_VALUE };
+    const expiresAtMs = Date.parse(validTo);
+    if (!socket.authorized) return { identity: refused, expiresAtMs };
+    const names = subjectNames(fields);
+    // With one bundle that has never changed, the handshake has already decided.
+    if (this.#frontProxy === undefined && this.#generation <= 1)
+      return { identity: userOf(names, digest), expiresAtMs };
+    const { users, proxies } = (this.#parsed ??= {
+      users: this.#userCas.flatMap(certificatesOf),
+      proxies: this.#proxyCas.flatMap(certificatesOf),
+    });
+    const chain = verifiedChainOf(socket, nowMs);
+    const itself = leadsTo(chain, users, nowMs) ? userOf(names, digest) : refused;
+    const isProxy =
+      this.#frontProxy?.isAllowed(names.commonName) === true && leadsTo(chain, proxies, nowMs);
+    return { identity: isProxy ? { type: 'proxy', itself } : itself, expiresAtMs };
+  }
+}
+
+/** As in kube-apiserver, the common name is the user name and each organization is a group. */
+function userOf(
+  { commonName: name, organizations, uids }: SubjectNames,
+  digest: string,
+): ProxyIdentity['itself'] {
+  const [uid = '', ...otherUids] = uids;
+  if (name === '' || uids.includes('') || otherUids.length > 0) return refused;
+  const groups = authenticated(name, organizations);
+  const credential = `X509SHA256=${digest.replaceAll(':', '').toLowerCase()}`;
+  const extra = { 'authentication.kubernetes.io/credential-id': [credential] };
+  return { type: 'user', user: { name, uid, groups, extra } };
+}

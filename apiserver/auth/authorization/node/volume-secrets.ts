@@ -1,0 +1,33 @@
+// Lists the Secrets that a kubelet needs to mount a PersistentVolume. Secrets that only controllers
+// need are excluded.
+import { child, text } from '../../../kinds/validation/field-accessors.js';
+import type { KubeObject } from '../../../apimachinery/kube-object.js';
+
+/** Secret references, as `spec.<source>.<reference>`. */
+const references: readonly (readonly [string, string])[] = [
+  ['cephfs', 'secretRef'],
+  ['cinder', 'secretRef'],
+  ['flexVolume', 'secretRef'],
+  ['iscsi', 'secretRef'],
+  ['rbd', 'secretRef'],
+  ['scaleIO', 'secretRef'],
+  ['storageos', 'secretRef'],
+  ['csi', 'nodePublishSecretRef'],
+  ['csi', 'nodeStageSecretRef'],
+  ['csi', 'nodeExpandSecretRef'],
+];
+
+/** Returns the Secrets as `namespace/name`. The namespace defaults to that of the bound PVC. */
+export function secretsOfVolume(volume: KubeObject): readonly string[] {
+  const spec = child(volume, 'spec');
+  const ofClaim = text(spec, 'claimRef', 'namespace');
+  const found = references.flatMap(([source, reference]) => {
+    const secret = child(spec, source, reference);
+    return secret === undefined ? [] : [[text(secret, 'namespace'), text(secret, 'name')]];
+  });
+  const azure = child(spec, 'azureFile');
+  found.push([text(azure, 'secretNamespace'), text(azure, 'secretName')]);
+  return found
+    .filter(([, name]) => name !== '')
+    .map(([namespace = '', name = '']) => `${namespace || ofClaim}/${name}`);
+}

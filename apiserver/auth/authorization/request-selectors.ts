@@ -1,0 +1,57 @@
+// The field and label selectors of a list, watch or deletecollection request, for authorizers that
+// use them, such as the Node authorizer. They are parsed lazily, so other authorizers pay nothing.
+import { isPathSegment } from '../../apimachinery/validation/names.js';
+import { parseFieldSelector, type FieldRequirement } from '../../apimachinery/selectors/field-selector.js';
+import { parseRequirements, type LabelRequirement } from '../../apimachinery/selectors/label-selector-parser.js';
+
+export interface Selection {
+  readonly fields: readonly FieldRequirement[];
+  readonly labels: readonly LabelRequirement[];
+}
+
+/** Parses the selectors on demand. An invalid selector yields no requirements. */
+export type ReadSelection = () => Selection;
+
+const narrowable = new Set(['list', 'watch', 'deletecollection']);
+
+/** Returns undefined if the request has no selectors or its verb does not take any. */
+export function selectionOf(
+  verb: string,
+  fieldSelector: string,
+  labelSelector: string,
+): ReadSelection | undefined {
+  if ((fieldSelector === '' && labelSelector === '') || !narrowable.has(verb)) return undefined;
+  return () => ({
+    fields: unlessWrong(() => parseFieldSelector(fieldSelector).requirements),
+    labels: unlessWrong(() => parseRequirements(labelSelector)),
+  });
+}
+
+function unlessWrong<T>(parse: () => readonly T[]): readonly T[] {
+  try {
+    return parse();
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Returns the name in a `metadata.name` field selector, or an empty string. A rule with
+ * resourceNames can then authorize a list or watch of one object, which `kubectl get --watch`
+ * needs.
+ */
+export function nameSelected(verb: string, fieldSelector: string): string {
+  if (verb !== 'list' && verb !== 'watch') return '';
+  const [, name = ''] = /(?:^|,)metadata\.name==?([^,=!]+)(?:,|$)/.exec(fieldSelector) ?? [];
+  return isPathSegment(name).length === 0 ? name : '';
+}
+
+/** Returns true if the field selector requires the field at `path` to equal `value`. */
+export const selects = (
+  selection: ReadSelection | undefined,
+  path: string,
+  value: string,
+): boolean =>
+  selection?.().fields.some(
+    (field) => field.path === path && field.operator === '=' && field.value === value,
+  ) === true;

@@ -1,0 +1,64 @@
+// Builds the SubjectAccessReview spec that is sent to an authorization webhook.
+import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import type { FieldRequirement } from '../../../apimachinery/selectors/field-selector.js';
+import type { LabelRequirement } from '../../../apimachinery/selectors/label-selector-parser.js';
+import type { Attributes } from '../authorizer.js';
+
+/** Drops empty strings, like Go's `omitempty`. */
+const filled = (fields: Readonly<Record<string, string>>): JsonObject =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
+
+export function specOf({ user, verb, resource, path }: Attributes): JsonObject {
+  const { name, uid, groups, extra } = user;
+  return {
+    ...(resource === undefined
+      ? { nonResourceAttributes: filled({ path, verb }) }
+      : { resourceAttributes: aboutResource(verb, resource) }),
+    ...filled({ user: name }),
+    ...(groups.length > 0 && { groups: [...groups] }),
+    ...(Object.keys(extra).length > 0 && {
+      extra: Object.fromEntries(Object.entries(extra).map(([key, list]) => [key, [...list]])),
+    }),
+    ...filled({ uid }),
+  };
+}
+
+function aboutResource(
+  verb: string,
+  about: Exclude<Attributes['resource'], undefined>,
+): JsonObject {
+  const { group, version, plural, subresource, namespace, name, selection } = about;
+  const { fields = [], labels = [] } = selection?.() ?? {};
+  const named = { namespace, verb, group, version, resource: plural, subresource, name };
+  const labelRequirements = labels.flatMap(labelRequirement);
+  return {
+    ...filled(named),
+    ...(fields.length > 0 && { fieldSelector: { requirements: fields.map(fieldRequirement) } }),
+    ...(labelRequirements.length > 0 && { labelSelector: { requirements: labelRequirements } }),
+  };
+}
+
+const fieldRequirement = ({ path, operator, value }: FieldRequirement): JsonObject => ({
+  key: path,
+  operator: operator === '=' ? 'In' : 'NotIn',
+  values: [value],
+});
+
+/**
+ * `>` and `<` have no equivalent. Dropping such a requirement is safe, because it only widens the
+ * request that is authorized.
+ */
+const operators: Readonly<Partial<Record<LabelRequirement['operator'], string>>> = {
+  '=': 'In',
+  in: 'In',
+  '!=': 'NotIn',
+  notin: 'NotIn',
+  exists: 'Exists',
+  '!': 'DoesNotExist',
+};
+
+function labelRequirement({ key, operator, values }: LabelRequirement): JsonObject[] {
+  const known = operators[operator];
+  if (known === undefined) return [];
+  return [{ key, operator: known, ...(values.length > 0 && { values: [...values] }) }];
+}

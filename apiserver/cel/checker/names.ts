@@ -1,0 +1,13 @@
+// Helpers for qualified names.
+import type { Expression } from '../parser/ast.js';
+
+/** Strips the leading dot that makes a name bypass comprehension variables. */
+export const withoutDot = (name: string): string => (name.startsWith('.') ? name.slice(1) : name);
+
+/** Returns a chain of field selections as `a.b.c`, or undefined for any other expression. */
+export function qualifiedName(expression: Expression): string | undefined {
+  if (expression.type === 'identifier') return expression.name;
+  if (expression.type !== 'select' || expression.isTest) return undefined;
+  const prefix = qualifiedName(expression.operand);
+  return prefix === undefined ? undefined : `${prefix}.${expression.field}`;
+}

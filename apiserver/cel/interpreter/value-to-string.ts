@@ -1,0 +1,23 @@
+// Converts CEL values to strings.
+import { runtimeName } from '../checker/types.js';
+import { shownDuration, shownTimestamp } from './time-parsing.js';
+import { Duration, Timestamp, TypeValue, Uint, type Value } from './values.js';
+
+export function shownValue(value: Value): string {
+  if (value instanceof Uint) return String(value.value);
+  if (value instanceof Timestamp) return shownTimestamp(value);
+  if (value instanceof Duration) return shownDuration(value);
+  if (value instanceof TypeValue) return runtimeName(value.type);
+  if (value instanceof Uint8Array) return Buffer.from(value).toString();
+  return typeof value === 'object' ? '' : String(value);
+}
+
+/** Formats a double as Go does: `1e+06`, `-Inf`. */
+export function shownDouble(value: number): string {
+  if (Number.isNaN(value)) return 'NaN';
+  if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
+  if (Object.is(value, -0)) return '-0';
+  const [digits = '', exponent = ''] = value.toExponential().split('e');
+  if (Number(exponent) >= -4 && Number(exponent) < 6) return String(value);
+  return `${digits}e${exponent.replace(/^([+-])(\d)$/, '$10$2')}`;
+}

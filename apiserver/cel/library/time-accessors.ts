@@ -1,0 +1,90 @@
+// Accessors for the components of timestamps and durations. A time zone is an IANA name or an
+// offset such as `+02:00`, and defaults to UTC.
+import { overload, type Library, type Overload, type Result } from '../checker/declarations.js';
+import { Failure } from '../interpreter/error-value.js';
+import { split } from '../interpreter/time-parsing.js';
+import type { Duration, Timestamp } from '../interpreter/values.js';
+
+/** Returns the zone's offset in minutes east of UTC, or undefined if the zone is unknown. */
+function offsetOf(zone: string, ms: number): number | undefined {
+  const fixed = /^([+-]?)(\d\d):(\d\d)$/.exec(zone);
+  if (fixed) return (fixed[1] === '-' ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3]));
+  const format = formatOf(zone);
+  if (format === undefined) return undefined;
+  const parts = new Map(format.formatToParts(ms).map(({ type, value }) => [type, Number(value)]));
+  const at = (type: Intl.DateTimeFormatPartTypes): number => parts.get(type) ?? 0;
+  const local = Date.UTC(
+    at('year'),
+    at('month') - 1,
+    at('day'),
+    at('hour') % 24,
+    at('minute'),
+    at('second'),
+  );
+  return Math.round((local - ms) / 60_000);
+}
+
+const formatsMax = 64;
+const formats = new Map<string, Intl.DateTimeFormat | undefined>();
+
+function formatOf(zone: string): Intl.DateTimeFormat | undefined {
+  if (formats.has(zone)) return formats.get(zone);
+  if (formats.size >= formatsMax) formats.clear();
+  const number = 'numeric';
+  let format: Intl.DateTimeFormat | undefined;
+  try {
+    format = new Intl.DateTimeFormat('en-US', {
+      timeZone: zone,
+      hour12: false,
+      ...{ year: number, month: number, day: number, hour: number, minute: number, second: number },
+    });
+  } catch {
+    // Unknown zones are cached too.
+  }
+  formats.set(zone, format);
+  return format;
+}
+
+type Part = (date: Date, nanos: number) => number;
+
+const dayOfYear: Part = (date) =>
+  Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / 86_400_000);
+
+const part = (name: string, read: Part): readonly Overload[] => {
+  const at = ({ nanos }: Timestamp, zone?: string): Result => {
+    const { seconds, rest } = split(nanos);
+    const offset = zone === undefined ? 0 : offsetOf(zone, seconds * 1000);
+    if (offset === undefined) return new Failure(`unknown time zone ${zone ?? ''}`);
+    return BigInt(read(new Date((seconds + offset * 60) * 1000), rest));
+  };
+  return [
+    overload(`timestamp_to_${name}`, 'timestamp.() -> int', at),
+    overload(`timestamp_to_${name}_with_tz`, 'timestamp.(string) -> int', at),
+  ];
+};
+
+const whole = (name: string, nanosEach: bigint): Overload =>
+  overload(`duration_to_${name}`, 'duration.() -> int', ({ nanos }: Duration) => nanos / nanosEach);
+
+export const calendar: Library = {
+  getFullYear: part('year', (date) => date.getUTCFullYear()),
+  getMonth: part('month', (date) => date.getUTCMonth()),
+  getDayOfYear: part('day_of_year', dayOfYear),
+  getDate: part('day_of_month_1_based', (date) => date.getUTCDate()),
+  getDayOfMonth: part('day_of_month', (date) => date.getUTCDate() - 1),
+  getDayOfWeek: part('day_of_week', (date) => date.getUTCDay()),
+  getHours: [...part('hours', (date) => date.getUTCHours()), whole('hours', 3_600_000_000_000n)],
+  getMinutes: [
+    ...part('minutes', (date) => date.getUTCMinutes()),
+    whole('minutes', 60_000_000_000n),
+  ],
+  getSeconds: [
+    ...part('seconds', (date) => date.getUTCSeconds()),
+    whole('seconds', 1_000_000_000n),
+  ],
+  getMilliseconds: [
+    ...part('milliseconds', (_date, nanos) => Math.floor(nanos / 1_000_000)),
+    // Returns the whole duration in milliseconds, not only the fraction of a second.
+    whole('milliseconds', 1_000_000n),
+  ],
+};

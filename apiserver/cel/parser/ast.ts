@@ -1,0 +1,84 @@
+// The CEL abstract syntax tree, after macros have been expanded to comprehensions.
+import type { Value } from '../interpreter/values.js';
+
+interface Placed {
+  /** The code point offset at which errors in this node are reported. */
+  readonly at: number;
+}
+
+export interface Literal extends Placed {
+  readonly type: 'literal';
+  readonly value: Value;
+}
+
+export interface Identifier extends Placed {
+  readonly type: 'identifier';
+  /** A leading dot, as in `.a`, refers to the outermost declaration of the name. */
+  readonly name: string;
+}
+
+export interface Select extends Placed {
+  readonly type: 'select';
+  readonly operand: Expression;
+  readonly field: string;
+  /** True for a presence test, `has(operand.field)`. */
+  readonly isTest: boolean;
+}
+
+export interface Call extends Placed {
+  readonly type: 'call';
+  readonly name: string;
+  /** The receiver in `target.name(…)`. */
+  readonly target?: Expression;
+  readonly args: readonly Expression[];
+}
+
+export interface ListLiteral extends Placed {
+  readonly type: 'list';
+  readonly items: readonly Expression[];
+  /** The indexes of items written as `?item`, which are omitted if they have no value. */
+  readonly optional: ReadonlySet<number>;
+}
+
+export interface Entry extends Placed {
+  readonly key: Expression;
+  readonly value: Expression;
+  readonly isOptional: boolean;
+}
+
+export interface MapLiteral extends Placed {
+  readonly type: 'map';
+  readonly entries: readonly Entry[];
+}
+
+export interface Field extends Placed {
+  readonly name: string;
+  readonly value: Expression;
+  readonly isOptional: boolean;
+}
+
+export interface ObjectLiteral extends Placed {
+  readonly type: 'object';
+  readonly name: string;
+  readonly fields: readonly Field[];
+}
+
+/**
+ * A comprehension. Iterates over `range` while `condition` holds, and assigns `step` to
+ * `accumulator` in each iteration.
+ */
+export interface Loop extends Placed {
+  readonly type: 'loop';
+  /** The list item or map key. If there is a second variable, this is the list index or map key. */
+  readonly variable: string;
+  readonly second: string | undefined;
+  readonly range: Expression;
+  readonly accumulator: string;
+  readonly start: Expression;
+  readonly condition: Expression;
+  readonly step: Expression;
+  readonly result: Expression;
+}
+
+export type Expression =
+  Literal | Identifier | Select | Call | ListLiteral | MapLiteral | ObjectLiteral | Loop;

@@ -1,0 +1,207 @@
+// A recursive descent parser for CEL. Error messages match cel-go's. Parsing stops at the first
+// unrecoverable error.
+import type { Expression } from './ast.js';
+import { Cursor, Stop } from './cursor.js';
+import { PrimaryParser } from './primary-parser.js';
+import type { Mistake, Source } from './source.js';
+
+export interface ParserLimits {
+  readonly depthMax: number;
+  readonly pointsMax: number;
+}
+
+const usualLimits: ParserLimits = { depthMax: 250, pointsMax: 100_000 };
+
+export type Parsed =
+  { readonly expression: Expression } | { readonly mistakes: readonly Mistake[] };
+
+export function parse(source: Source, limits = usualLimits): Parsed {
+  const { length } = source.points;
+  if (length > limits.pointsMax) {
+    const message = `expression code point size exceeds limit: size: ${length}, limit ${limits.pointsMax}`;
+    return { mistakes: [{ at: -1, message }] };
+  }
+  return new Parser(source, limits).read();
+}
+
+const relations: ReadonlySet<string> = new Set(['<', '<=', '>=', '>', '==', '!=', 'in']);
+const sums: ReadonlySet<string> = new Set(['+', '-']);
+const products: ReadonlySet<string> = new Set(['*', '/', '%']);
+const operatorName = (symbol: string): string => (symbol === 'in' ? '@in' : `_${symbol}_`);
+class Parser {
+  readonly #cursor: Cursor;
+  readonly #limits: ParserLimits;
+  readonly #primary: PrimaryParser;
+  #depth = 0;
+  readonly #depths = { relation: 0, sum: 0 };
+
+  constructor(source: Source, limits: ParserLimits) {
+    this.#cursor = new Cursor(source);
+    this.#limits = limits;
+    this.#primary = new PrimaryParser(this.#cursor, {
+      expression: () => this.#expression(),
+      unary: () => this.#unary(),
+    });
+  }
+
+  read(): Parsed {
+    try {
+      const expression = this.#expression();
+      this.#cursor.expect('<EOF>');
+      if (this.#cursor.mistakes.length === 0) return { expression };
+    } catch (error) {
+      if (!(error instanceof Stop)) throw error;
+    }
+    return { mistakes: this.#cursor.mistakes };
+  }
+
+  #expression(): Expression {
+    if (++this.#depth > this.#limits.depthMax) this.#stopTooDeep();
+    const condition = this.#logical('||', () => this.#logical('&&', () => this.#relation()));
+    const question = this.#cursor.take('?');
+    if (question === undefined) {
+      this.#depth--;
+      return condition;
+    }
+    const yes = this.#cursor.before([':'], () =>
+      this.#logical('||', () => this.#logical('&&', () => this.#relation())),
+    );
+    this.#cursor.expect(':');
+    const no = this.#expression();
+    this.#depth--;
+    return { type: 'call', at: question.at, name: '_?_:_', args: [condition, yes, no] };
+  }
+
+  /** Parses a chain of terms joined by one logical operator, such as `a || b || c`. */
+  #logical(operator: string, operand: () => Expression): Expression {
+    const row: Term[] = [{ at: -1, expression: operand() }];
+    for (let found = this.#cursor.take(operator); found; found = this.#cursor.take(operator))
+      row.push({ at: found.at, expression: operand() });
+    return joined(operatorName(operator), row);
+  }
+
+  #relation(): Expression {
+    const product = (): Expression => this.#binary(products, 'sum', () => this.#unary());
+    const sum = (): Expression => this.#binary(sums, 'sum', product);
+    return this.#within('relation', () =>
+      this.#binary(relations, 'relation', () => this.#within('sum', sum)),
+    );
+  }
+
+  /** Tracks recursion depth as cel-go does: separately for its relation and arithmetic rules. */
+  #within(rule: 'relation' | 'sum', read: () => Expression): Expression {
+    if (++this.#depths[rule] > this.#limits.depthMax) this.#stopTooDeep();
+    const expression = read();
+    this.#depths[rule]--;
+    return expression;
+  }
+
+  #stopTooDeep(): never {
+    const message = `expression recursion limit exceeded: ${this.#limits.depthMax}`;
+    this.#cursor.mistakes.push({ at: -1, message });
+    throw new Stop();
+  }
+
+  #binary(
+    operators: ReadonlySet<string>,
+    rule: 'relation' | 'sum',
+    operand: () => Expression,
+  ): Expression {
+    let left = operand();
+    for (
+      let count = 1;
+      this.#cursor.token.type === 'symbol' && operators.has(this.#cursor.token.text);
+      count++
+    ) {
+      if (count > this.#limits.depthMax) {
+        this.#cursor.mistakes.push({ at: -1, message: 'max recursion depth exceeded' });
+        throw new Stop();
+      }
+      const { text, at } = this.#cursor.next();
+      const right = this.#within(rule, operand);
+      left = { type: 'call', at, name: operatorName(text), args: [left, right] };
+    }
+    return left;
+  }
+
+  #unary(): Expression {
+    for (const operator of ['!', '-']) {
+      const first = this.#cursor.token;
+      let count = 0;
+      const isNumber = (): boolean =>
+        operator === '-' && ['int', 'double'].includes(this.#cursor.after(1)?.type ?? '');
+      while (this.#cursor.is(operator) && !isNumber()) {
+        this.#cursor.next();
+        count++;
+      }
+      if (count === 0) continue;
+      const operand = this.#member();
+      if (count % 2 === 0) return operand;
+      return { type: 'call', at: first.at, name: `${operator}_`, args: [operand] };
+    }
+    return this.#member();
+  }
+
+  #member(): Expression {
+    let operand = this.#primary.read();
+    for (let count = 1; this.#cursor.is('.') || this.#cursor.is('['); count++) {
+      operand = this.#cursor.is('.') ? this.#select(operand) : this.#at(operand);
+      // A method call counts as one more level.
+      const depth = operand.type === 'call' && operand.target !== undefined ? count + 1 : count;
+      if (depth <= this.#limits.depthMax) continue;
+      this.#cursor.mistakes.push({ at: -1, message: 'max recursion depth exceeded' });
+      throw new Stop();
+    }
+    return operand;
+  }
+
+  #at(operand: Expression): Expression {
+    const { at } = this.#cursor.next();
+    const isOptional = this.#cursor.take('?') !== undefined;
+    const name = isOptional ? '_[?_]' : '_[_]';
+    const index = this.#primary.index(isOptional);
+    this.#cursor.expect(']');
+    return { type: 'call', at, name, args: [operand, index] };
+  }
+
+  #select(operand: Expression): Expression {
+    const { at } = this.#cursor.next();
+    const isOptional = this.#cursor.take('?') !== undefined;
+    const { text: field, type } = this.#primary.fieldName() ?? this.#primary.stopWithoutName();
+    if (isOptional) {
+      const name: Expression = { type: 'literal', at, value: field };
+      return { type: 'call', at, name: '_?._', args: [operand, name] };
+    }
+    const open = type === 'identifier' ? this.#cursor.take('(') : undefined;
+    if (open === undefined) return { type: 'select', at, operand, field, isTest: false };
+    const args = this.#primary.arguments();
+    return this.#primary.call({ type: 'call', at: open.at, name: field, target: operand, args });
+  }
+}
+
+interface Term {
+  /** The offset of the preceding operator. */
+  readonly at: number;
+  readonly expression: Expression;
+}
+
+/**
+ * Builds a balanced tree by joining neighboring terms repeatedly. A chain can have tens of
+ * thousands of terms, and later passes walk the tree recursively.
+ */
+function joined(name: string, row: readonly Term[]): Expression {
+  const pairs: Term[] = [];
+  let first: Term | undefined;
+  for (const term of row) {
+    if (first === undefined) {
+      first = term;
+      continue;
+    }
+    const args = [first.expression, term.expression];
+    pairs.push({ at: first.at, expression: { type: 'call', at: term.at, name, args } });
+    first = undefined;
+  }
+  if (first !== undefined && pairs.length === 0) return first.expression;
+  if (first !== undefined) pairs.push(first);
+  return joined(name, pairs);
+}

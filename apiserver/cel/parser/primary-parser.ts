@@ -1,0 +1,227 @@
+// Parses primary expressions: literals, identifiers, calls, lists, maps and objects.
+import type { Cursor } from './cursor.js';
+import type { Entry, Expression, Field } from './ast.js';
+import type { Token } from './lexer.js';
+import { readNumber, readText, type Read } from './literals.js';
+import { expandMacro } from './macros.js';
+
+const reserved: ReadonlySet<string> = new Set(
+  'as break const continue else for function if import let loop package namespace return var void while'.split(
+    ' ',
+  ),
+);
+
+/** Returns true if `name` is a valid variable name. */
+export const isIdentifier = (name: string): boolean =>
+  /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) &&
+  !reserved.has(name) &&
+  !['in', 'true', 'false', 'null'].includes(name);
+const constants = new Map([
+  ['true', true],
+  ['false', false],
+  ['null', null],
+]);
+
+const anExpression =
+  "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
+/** ANTLR lists the expected tokens in grammar order. */
+const anArgument = anExpression.replace("'(',", "'(', ')',");
+const anIndex = anExpression.replace("'!',", "'!', '?',");
+const beginsExpression = ({ type, text }: Token): boolean =>
+  type === 'symbol'
+    ? ['[', '{', '(', '.', '-', '!'].includes(text) || constants.has(text)
+    : type !== 'end' && type !== 'quoted';
+
+/** The rules of the main parser, used for nested expressions. */
+interface Around {
+  readonly expression: () => Expression;
+  readonly unary: () => Expression;
+}
+
+export class PrimaryParser {
+  readonly #cursor: Cursor;
+  readonly #around: Around;
+
+  constructor(cursor: Cursor, around: Around) {
+    this.#cursor = cursor;
+    this.#around = around;
+  }
+
+  /** Consumes a plain or backquoted field name. Returns undefined if there is none. */
+  fieldName(): Token | undefined {
+    const { type, text, at } = this.#cursor.token;
+    if (type === 'identifier') return this.#cursor.next();
+    if (type !== 'quoted') return undefined;
+    this.#cursor.next();
+    return { type, text: text.slice(1, -1), at };
+  }
+
+  /** Reports a missing field name after a dot. */
+  stopWithoutName(): never {
+    const { type, text } = this.#cursor.token;
+    return this.#cursor.stop(`no viable alternative at input '.${type === 'end' ? '' : text}'`);
+  }
+
+  /** Parses the index in `a[…]` or `a[?…]`. */
+  index(isOptional: boolean): Expression {
+    const { token } = this.#cursor;
+    return this.#cursor.before([']'], () =>
+      isOptional || beginsExpression(token) ? this.#around.expression() : this.#nothing(anIndex),
+    );
+  }
+
+  /** Expands the call if it is a macro. */
+  call(call: Extract<Expression, { type: 'call' }>): Expression {
+    const made = expandMacro(call);
+    if (made === undefined) return call;
+    if (!('message' in made)) return made;
+    this.#cursor.mistake(made.at, made.message);
+    return call;
+  }
+
+  read(): Expression {
+    const token = this.#cursor.token;
+    const { type, text, at } = token;
+    if (type === 'identifier') return this.#named('');
+    if (type === 'string' || type === 'bytes') return this.#literal(this.#cursor.next(), readText);
+    if (type === 'int' || type === 'uint' || type === 'double')
+      return this.#literal(this.#cursor.next(), readNumber);
+    const constant = type === 'symbol' ? constants.get(text) : undefined;
+    if (constant !== undefined) {
+      this.#cursor.next();
+      return { type: 'literal', at, value: constant };
+    }
+    if (this.#cursor.take('-'))
+      return this.#literal({ ...this.#cursor.next(), at }, (number) => readNumber(number, '-'));
+    if (this.#cursor.take('.')) return this.#named('.');
+    if (this.#cursor.take('(')) {
+      const inner = this.#cursor.before([')'], this.#around.expression);
+      this.#cursor.expect(')');
+      return inner;
+    }
+    if (this.#cursor.take('[')) return this.#list(at);
+    if (this.#cursor.take('{')) return { type: 'map', at, entries: this.#entries() };
+    return this.#nothing();
+  }
+
+  #nothing(expected = anExpression): Expression {
+    const { text, at } = this.#cursor.token;
+    const after = this.#cursor.after(1);
+    if (after === undefined || !beginsExpression(after))
+      return this.#cursor.stop(`mismatched input '${text}' expecting ${expected}`);
+    this.#cursor.mistake(at, `Syntax error: extraneous input '${text}' expecting ${expected}`);
+    this.#cursor.next();
+    return this.#around.unary();
+  }
+
+  #literal(token: Token, read: (token: Token) => Read): Expression {
+    const found = read(token);
+    if (typeof found !== 'string') return { type: 'literal', at: token.at, value: found.value };
+    this.#cursor.mistake(token.at, found);
+    return { type: 'literal', at: token.at, value: null };
+  }
+
+  /** Parses a variable, a call, or an object literal such as `a.b.Name{…}`. */
+  #named(dot: '' | '.'): Expression {
+    const { text, at, type } = this.#cursor.next();
+    if (type !== 'identifier') {
+      this.#cursor.skip(-1);
+      return this.stopWithoutName();
+    }
+    const object = this.#objectName(dot + text);
+    if (object !== undefined) return this.#object(object);
+    if (reserved.has(text)) this.#cursor.mistake(at, `reserved identifier: ${text}`);
+    const open = this.#cursor.take('(');
+    if (open === undefined) return { type: 'identifier', at, name: dot + text };
+    return this.call({ type: 'call', at: open.at, name: dot + text, args: this.arguments() });
+  }
+
+  /**
+   * Consumes the type name of an object literal. If no `{` follows, it consumes nothing and returns
+   * undefined.
+   */
+  #objectName(first: string): string | undefined {
+    let name = first;
+    let read = 0;
+    while (
+      this.#cursor.after(read)?.text === '.' &&
+      this.#cursor.after(read + 1)?.type === 'identifier'
+    ) {
+      name += `.${this.#cursor.after(read + 1)?.text ?? ''}`;
+      read += 2;
+    }
+    const open = this.#cursor.after(read);
+    if (open?.type !== 'symbol' || open.text !== '{') return undefined;
+    this.#cursor.skip(read);
+    return name;
+  }
+
+  #object(name: string): Expression {
+    const { at } = this.#cursor.next();
+    const fields: Field[] = [];
+    this.#until('}', () => {
+      const isOptional = this.#cursor.take('?') !== undefined;
+      const field = this.fieldName();
+      if (field === undefined)
+        return this.#cursor.stop(
+          `mismatched input '${this.#cursor.token.text}' expecting {'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}`,
+        );
+      const colon = this.#cursor.expect(':');
+      const value = this.#around.expression();
+      fields.push({ at: colon.at, name: field.text, value, isOptional });
+    });
+    return { type: 'object', at, name, fields };
+  }
+
+  arguments(): Expression[] {
+    const items: Expression[] = [];
+    if (this.#cursor.take(')')) return items;
+    const { token } = this.#cursor;
+    this.#cursor.before([')', ','], () => {
+      items.push(beginsExpression(token) ? this.#around.expression() : this.#nothing(anArgument));
+      while (this.#cursor.take(',')) items.push(this.#around.expression());
+    });
+    this.#cursor.expect(')');
+    return items;
+  }
+
+  #list(at: number): Expression {
+    const items: Expression[] = [];
+    const optional = new Set<number>();
+    this.#until(']', () => {
+      if (this.#cursor.take('?')) optional.add(items.length);
+      items.push(this.#around.expression());
+    });
+    return { type: 'list', at, items, optional };
+  }
+
+  #entries(): Entry[] {
+    const entries: Entry[] = [];
+    this.#until('}', () => {
+      const isOptional = this.#cursor.take('?') !== undefined;
+      const key = this.#cursor.before([':'], this.#around.expression);
+      const { at } = this.#cursor.expect(':');
+      entries.push({ at, key, value: this.#around.expression(), isOptional });
+    });
+    return entries;
+  }
+
+  /** Parses a comma-separated list up to `end`. Allows a trailing comma, even in an empty list. */
+  #until(end: string, readItem: () => void): void {
+    let isOver = this.#cursor.is(end) || this.#cursor.take(',') !== undefined;
+    if (!isOver)
+      this.#cursor.before([end, ','], () => {
+        do {
+          readItem();
+          isOver = this.#cursor.take(',') !== undefined;
+        } while (isOver && this.#beginsItem());
+      });
+    if (isOver) this.#cursor.expect(end);
+    else this.#cursor.expect(end, ',');
+  }
+
+  #beginsItem(): boolean {
+    const { token } = this.#cursor;
+    return beginsExpression(token) || token.type === 'quoted' || this.#cursor.is('?');
+  }
+}

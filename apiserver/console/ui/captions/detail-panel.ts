@@ -1,0 +1,102 @@
+// Evidence: what stands below the sentence, as the viewer knows it: the terminal, YAML with what was filled in, the transaction,
+// who has it on disk. Columns of lines.
+import type { FieldChange } from '../../events.js';
+import { commandOf } from './kubectl-commands.js';
+import type { Memory } from '../state/event-store.js';
+import { duration, shortKey, size } from './format.js';
+import type { Request } from '../state/records.js';
+
+export type Tone = 'plain' | 'new' | 'no' | 'dim';
+
+export interface Line {
+  readonly text: string;
+  readonly tone: Tone;
+}
+
+export interface Evidence {
+  readonly size: 'small' | 'big';
+  readonly columns: readonly (readonly Line[])[];
+}
+
+export const plain = (text: string): Line => ({ text, tone: 'plain' });
+export const dim = (text: string): Line => ({ text, tone: 'dim' });
+export const added = (text: string): Line => ({ text, tone: 'new' });
+export const refused = (text: string): Line => ({ text, tone: 'no' });
+
+export const big = (...lines: readonly Line[]): Evidence => ({ size: 'big', columns: [lines] });
+
+export const terminal = (request: Request, ...answer: readonly Line[]): Evidence =>
+  big(plain(`$ ${commandOf(request)}`), ...answer);
+
+const columnLines = 7;
+
+/** In two columns; what does not fit is counted. */
+export function inColumns(lines: readonly Line[]): Evidence {
+  const max = 2 * columnLines;
+  const fitting = lines.length <= max ? lines : lines.slice(0, max - 1);
+  const rest = lines.length - fitting.length;
+  const all = rest === 0 ? fitting : [...fitting, dim(`… ${rest} more`)];
+  const half = all.length <= columnLines ? all.length : Math.ceil(all.length / 2);
+  return { size: 'small', columns: [all.slice(0, half), all.slice(half)].filter((c) => c.length) };
+}
+
+const lastDot = /\.(?![^[]*\])/g;
+
+/** `spec.template.spec.dnsPolicy` -> where it is, and its own name. */
+function splitPath(path: string): readonly [string, string] {
+  const dots = [...path.matchAll(lastDot)];
+  const at = dots.at(-1)?.index ?? -1;
+  return at < 0 ? ['', path] : [path.slice(0, at), path.slice(at + 1)];
+}
+
+const pathMax = 26;
+
+/** `spec.template.spec.containers[web]` -> `…spec.containers[web]`. */
+function shortPath(path: string): string {
+  const [above, name] = splitPath(path);
+  return path.length <= pathMax ? path : `…${splitPath(above)[1]}.${name}`;
+}
+
+/** Nobody learns from them what the server has filled in. */
+const dull =
+  /^metadata\.(?:uid|creationTimestamp|generation|resourceVersion|annotations|managedFields)|^status\b/;
+
+export function yamlOf(changes: readonly FieldChange[]): readonly Line[] {
+  const lines: Line[] = [];
+  let parent = '';
+  for (const { path, old, new: now } of changes.filter((change) => !dull.test(change.path))) {
+    const [above, name] = splitPath(path);
+    if (above !== parent && above !== '') lines.push(dim(`  ${shortPath(above)}:`));
+    parent = above;
+    const indent = above === '' ? '' : '  ';
+    if (old !== undefined && now !== undefined) {
+      lines.push(refused(`- ${indent}${name}: ${old}`), added(`+ ${indent}${name}: ${now}`));
+    } else if (now === undefined) lines.push(refused(`- ${indent}${name}: ${old ?? ''}`));
+    else lines.push(added(`+ ${indent}${name}: ${now}`));
+  }
+  return lines;
+}
+
+export function transactionOf({ asks, answered, plural, namespace, name }: Request): Evidence {
+  // A copy that is too old is refused before the store is asked.
+  const expected = asks?.expected ?? answered?.expected ?? 0;
+  const key = shortKey(asks?.key ?? `${plural}/${namespace}/${name}`);
+  const condition = expected === 0 ? 'has no revision' : `is still at revision ${expected}`;
+  const act = asks?.deletes === true ? 'delete it' : `put it${asks ? `, ${size(asks.bytes)}` : ''}`;
+  const others = asks && asks.others > 0 ? `, and ${asks.others} more` : '';
+  const otherwise = expected === 0 ? 'else 409 AlreadyExists' : 'else 409 Conflict';
+  return big(plain(`if   ${key}  ${condition}`), plain(`then ${act}${others}`), dim(otherwise));
+}
+
+/** Each disk with its time, since the entry was made. */
+export function disksOf(memory: Memory, request: Request, real: number): Evidence {
+  const column = request.place === undefined ? undefined : memory.column(request.place);
+  const index = column?.index;
+  if (column === undefined || index === undefined) return big();
+  const lines = [...memory.members.values()]
+    .map(({ name, saved }) => ({ name, at: saved.whenReached(index) ?? Infinity }))
+    .filter(({ at }) => at <= real)
+    .sort((a, b) => a.at - b.at)
+    .map(({ name, at }) => plain(`${name}: on disk after ${duration(at - column.at)}`));
+  return big(dim(`entry ${index}, term ${column.term}`), ...lines);
+}

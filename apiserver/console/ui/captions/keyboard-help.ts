@@ -1,0 +1,22 @@
+// Help: what the keyboard does. Everything on the page can be reached with it.
+import { inColumns, plain } from './detail-panel.js';
+import type { ChosenWords } from './selection.js';
+
+const keys: readonly (readonly [string, string])[] = [
+  ['space', 'play, pause'],
+  ['← →', 'one sentence back, on'],
+  ['Home End', 'the oldest, now'],
+  ['↑ ↓', 'from key to key'],
+  ['Enter', 'open what is chosen'],
+  ['/', 'all keys'],
+  ['f', 'follow one request'],
+  ['1 2 3', 'a member'],
+  ['Tab', 'gates, faults, the bar'],
+  ['Esc', 'close'],
+];
+
+export const helpWords: ChosenWords = {
+  say: 'The keyboard does it, too.',
+  more: 'With the mouse: click whatever you want to know more of, and pull the lines to go back.',
+  evidence: inColumns(keys.map(([key, does]) => plain(`${key.padEnd(9)} ${does}`))),
+};

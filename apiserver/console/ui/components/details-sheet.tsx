@@ -1,0 +1,68 @@
+// Sheet: what is long and wants to be read: a value as YAML, a history, a request with its times. It covers the paper.
+import type { Desk } from '../state/app-state.js';
+import type { Line } from '../captions/detail-panel.js';
+import { answerOf, reveal } from '../state/use-key-details.js';
+import type { Sheet as Sheets } from '../captions/selection.js';
+
+export const Lines = ({ lines }: { readonly lines: readonly Line[] }) => (
+  <div>
+    {lines.map(({ text, tone }, n) => (
+      <span key={n} class={`line ${tone}`}>
+        {text}
+      </span>
+    ))}
+  </div>
+);
+
+export function Sheet({ desk, sheet }: { readonly desk: Desk; readonly sheet: Sheets }) {
+  const chosen = desk.chosen.value;
+  const isHidden = chosen?.type === 'key' && answerOf(chosen.key)?.isHidden === true;
+  const { text, isBig } = sheet;
+  const { code, terminal } = desk.layout.value;
+  const size = isBig === true ? terminal : code;
+  return (
+    <div class="sheet" style={{ fontSize: `${size}px` }} tabIndex={0}>
+      {text !== undefined && (
+        <pre>
+          {text}
+          {isHidden && (
+            <button
+              type="button"
+              onClick={() => {
+                reveal(desk, chosen.key);
+              }}
+            >
+              Show this one
+            </button>
+          )}
+        </pre>
+      )}
+      {sheet.past && (
+        <section>
+          <h2>History</h2>
+          {sheet.past.map(({ revision, what, lines }) => (
+            <div key={revision} class="past-change">
+              <button
+                type="button"
+                onClick={() => {
+                  if (chosen?.type === 'key')
+                    desk.choose({ type: 'change', key: chosen.key, revision });
+                }}
+              >
+                {revision}
+              </button>{' '}
+              {what}
+              <Lines lines={lines} />
+            </div>
+          ))}
+        </section>
+      )}
+      {sheet.lists.map(({ title, lines }) => (
+        <section key={title}>
+          <h2>{title}</h2>
+          <Lines lines={lines} />
+        </section>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,150 @@
+// The drawer of lessons: the list of all, or one of them, step after step. What a step asks for is typed in a terminal; the server sees it
+// happen, and the next step appears. Read next: apiserver/console/ui/state/lessons.tsx, lesson-step.tsx, ../lessons/ (the texts).
+import { useEffect, useRef } from 'preact/hooks';
+import { lessons as all } from '../../lessons/lessons.js';
+import type { Desk } from '../state/app-state.js';
+import type { Lessons } from '../state/lessons.js';
+import { Command, Marked, Next, Past } from './lesson-step.js';
+
+interface Shown {
+  readonly desk: Desk;
+  readonly lessons: Lessons;
+}
+
+export function Drawer({ desk, lessons }: Shown) {
+  const drawer = useRef<HTMLElement>(null);
+  const now = lessons.now.value;
+  const isOpen = lessons.isOpen.value;
+  useEffect(() => {
+    drawer.current?.scrollTo({ top: now?.step ? drawer.current.scrollHeight : 0 });
+  }, [isOpen, now?.progress, now?.step]);
+  useEffect(() => {
+    if (isOpen) drawer.current?.focus();
+  }, [isOpen]);
+  if (!isOpen) return null;
+  const onKeyDown = (event: KeyboardEvent): void => {
+    // Its buttons and links are not the page's.
+    event.stopPropagation();
+    if (event.key === 'Escape' || event.key === 'l') lessons.toggle();
+  };
+  return (
+    <aside
+      id="lessons"
+      ref={drawer}
+      tabIndex={-1}
+      aria-label="Lessons"
+      class={desk.isProjector.value ? 'large' : ''}
+      onKeyDown={onKeyDown}
+    >
+      <Ways lessons={lessons} />
+      {now ? <One desk={desk} lessons={lessons} /> : <List lessons={lessons} />}
+    </aside>
+  );
+}
+
+function Ways({ lessons }: { readonly lessons: Lessons }) {
+  const { progress, step = 0 } = lessons.now.value ?? {};
+  const count = progress?.lesson.steps.length ?? 0;
+  return (
+    <nav>
+      {progress && (
+        <button
+          type="button"
+          onClick={() => {
+            lessons.choose(undefined);
+          }}
+        >
+          All lessons
+        </button>
+      )}
+      {progress && <span>{step < count ? `step ${step + 1} of ${count}` : 'the end'}</span>}
+      <button
+        type="button"
+        onClick={() => {
+          lessons.toggle();
+        }}
+      >
+        Close
+      </button>
+    </nav>
+  );
+}
+
+const List = ({ lessons }: { readonly lessons: Lessons }) => (
+  <>
+    <h2>Learn it from your own commands.</h2>
+    <p>
+      Type them in a terminal into which you have pasted the lines that were printed beside the
+      address of this page.
+    </p>
+    <ol>
+      {all.map(({ title, minutes }) => (
+        <li key={title}>
+          <button
+            type="button"
+            onClick={() => {
+              lessons.choose(title);
+            }}
+          >
+            <b>{title}</b>
+            <span>{lessons.done.value.has(title) ? '✓ done' : `${minutes} min`}</span>
+          </button>
+        </li>
+      ))}
+    </ol>
+  </>
+);
+
+function One({ desk, lessons }: Shown) {
+  const now = lessons.now.value;
+  if (now === undefined) return null;
+  const { lesson } = now.progress;
+  const next = lesson.steps[now.step];
+  const { canKill = false, members = [] } = desk.hello.value ?? {};
+  const isMissed = lesson.needs !== undefined && !(canKill && members.length >= 3);
+  return (
+    <>
+      <h2>{lesson.title}</h2>
+      <p>
+        <Marked text={lesson.about} />
+      </p>
+      {lesson.steps.slice(0, now.step).map((step, n) => (
+        <Past key={n} step={step} isLast={n === now.step - 1} isSkipped={now.skipped.includes(n)} />
+      ))}
+      {isMissed && (
+        <p class="no">
+          For this lesson you need a cluster of three that <code>frontdesk learn</code> has started.
+        </p>
+      )}
+      {!isMissed && next && <Next key={now.step} desk={desk} lessons={lessons} step={next} />}
+      {next === undefined && <End lessons={lessons} />}
+    </>
+  );
+}
+
+function End({ lessons }: { readonly lessons: Lessons }) {
+  const lesson = lessons.now.value?.progress.lesson;
+  const next = all[all.findIndex((each) => each === lesson) + 1];
+  return (
+    <section>
+      {lesson?.again !== undefined && (
+        <>
+          <p>This removes what the lesson has made:</p>
+          <Command text={lesson.again} />
+        </>
+      )}
+      {next && (
+        <p class="next">
+          <button
+            type="button"
+            onClick={() => {
+              lessons.choose(next.title);
+            }}
+          >
+            Next: {next.title}
+          </button>
+        </p>
+      )}
+    </section>
+  );
+}

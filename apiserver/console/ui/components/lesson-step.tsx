@@ -1,0 +1,118 @@
+// One step of a lesson: what it is about, the command to copy, or the button that does the same.
+import { useRef, useState } from 'preact/hooks';
+import type { Step } from '../../lessons/lesson.js';
+import type { Desk } from '../state/app-state.js';
+import type { Lessons } from '../state/lessons.js';
+import { duration, size } from '../captions/format.js';
+
+interface Shown {
+  readonly desk: Desk;
+  readonly lessons: Lessons;
+  readonly step: Step;
+}
+
+export function Next({ desk, lessons, step }: Shown) {
+  const { mayControl = false, canKill = false } = desk.hello.value ?? {};
+  const { order, command, before } = step;
+  // These orders are for the `frontdesk learn` of this terminal; another server has the button only.
+  const isTyped = canKill || !command.startsWith('frontdesk learn');
+  return (
+    <section aria-live="polite">
+      <p>
+        <Marked text={before} />
+      </p>
+      {isTyped && <Command text={command} />}
+      {order && !mayControl && (
+        <p class="no">
+          This page only looks. To act from it, start the server with --console=control.
+        </p>
+      )}
+      <p class="also">
+        {order && mayControl && (
+          <button type="button" class="here" onClick={() => void desk.order(order)}>
+            {isTyped ? 'or do it from here' : 'Do it from here'}
+          </button>
+        )}
+        <button
+          type="button"
+          onClick={() => {
+            lessons.skip();
+          }}
+        >
+          skip
+        </button>
+      </p>
+      {lessons.now.value?.progress.lesson.measures && <Time lessons={lessons} />}
+    </section>
+  );
+}
+
+interface Gone {
+  readonly step: Step;
+  readonly isLast: boolean;
+  readonly isSkipped: boolean;
+}
+
+/** What it teaches is true only when it was done. */
+export const Past = ({ step, isLast, isSkipped }: Gone) => (
+  <section class={isLast && !isSkipped ? 'done last' : 'done'}>
+    <pre>
+      {isSkipped ? '–' : '✓'} {step.command}
+    </pre>
+    <p>{isSkipped ? 'Skipped.' : <Marked text={step.after} />}</p>
+  </section>
+);
+
+function Time({ lessons }: { readonly lessons: Lessons }) {
+  const last = lessons.measured.value;
+  if (last === undefined) return null;
+  return (
+    <p class="time">
+      <b>{duration(last.ms)}</b>
+      <span>
+        for your last write, {size(last.bytes)}. Until enough disks had it: {duration(last.logMs)}.
+      </span>
+    </p>
+  );
+}
+
+export function Command({ text }: { readonly text: string }) {
+  const [isCopied, setCopied] = useState(false);
+  const line = useRef<HTMLPreElement>(null);
+  const copy = (): void => {
+    // Chosen first: where a browser forbids the clipboard, the viewer's own keys can copy it.
+    if (line.current) getSelection()?.selectAllChildren(line.current);
+    navigator.clipboard.writeText(text).then(
+      () => {
+        setCopied(true);
+      },
+      () => undefined,
+    );
+  };
+  return (
+    <div class="command">
+      <pre ref={line}>
+        {text.split(/( )/).map((word, n) => (word === ' ' ? word : <span key={n}>{word}</span>))}
+      </pre>
+      <button type="button" onClick={copy}>
+        {isCopied ? 'Copied' : 'Copy'}
+      </button>
+    </div>
+  );
+}
+
+/** `code` and [links](https://…). */
+export const Marked = ({ text }: { readonly text: string }) => (
+  <>
+    {text.split(/(`[^`]+`|\[[^\]]+\]\([^)]+\))/).map((part, n) => {
+      if (part.startsWith('`')) return <code key={n}>{part.slice(1, -1)}</code>;
+      const [, words, url] = /^\[(.+)\]\((.+)\)$/.exec(part) ?? [];
+      if (url === undefined) return part;
+      return (
+        <a key={n} href={url} target="_blank" rel="noreferrer">
+          {words}
+        </a>
+      );
+    })}
+  </>
+);

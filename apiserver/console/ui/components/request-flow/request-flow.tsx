@@ -1,0 +1,218 @@
+// Line: one request from left to right: through the desk, into the logs, through the gate at more than half, to the watchers. Drawn from
+// the same picture as the score, at the same time.
+import { stations, type Station } from '../../../events.js';
+import { commandOf } from '../../captions/kubectl-commands.js';
+import type { Desk } from '../../state/app-state.js';
+import { drawn } from '../timeline/context.js';
+import { gateButton, gatesNow } from '../breakpoints.js';
+import { onLine, type OnLine } from '../../view-model/flow-position.js';
+import { lineLayout, type Stop } from '../../view-model/flow-layout.js';
+import { Ending } from './result.js';
+import { Logs } from './raft-log.js';
+import type { OnRail } from './context.js';
+import { fitted, widthOf } from '../truncate-text.js';
+import { clamp } from '../../playback/animation.js';
+import { duration, nameOf } from '../../captions/format.js';
+import { widthOfStream } from '../timeline/breakpoints.js';
+import type { ThreadNow } from '../../view-model/request-position.js';
+
+const titles: Readonly<Record<Station, string>> = {
+  client: '',
+  permission: 'permission',
+  admission: 'defaults',
+  rules: 'rules',
+  transaction: 'transaction',
+};
+
+export function Line({ desk }: { readonly desk: Desk }) {
+  const all = drawn(desk);
+  const { layout, picture } = all;
+  const line = lineLayout(layout);
+  const { thread } = picture;
+  const at = thread && onLine(line, picture, thread);
+  const rail: OnRail = { ...all, line, at };
+  const { width, height } = layout;
+  // On a narrow screen the request stays in sight.
+  const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - line.width), 0);
+  const end = layout.members.length === 0 ? line.revision - 30 : line.logFrom;
+  return (
+    <svg id="score" viewBox={`0 0 ${width} ${height}`} role="group" aria-label="One request">
+      <g transform={`translate(${pan})`}>
+        <line class="way" x1={line.stops.client} x2={end} y1={line.y} y2={line.y} />
+        {picture.stream && (
+          <line
+            class="stream"
+            x1={line.stops.client}
+            x2={end}
+            y1={line.y}
+            y2={line.y}
+            stroke-width={widthOfStream(picture.stream)}
+          />
+        )}
+        <Logs {...rail} />
+        <Ending {...rail} />
+        {thread && at && (
+          <line
+            class={`way ${thread.isRefused ? 'no' : 'go'}`}
+            x1={line.stops.client}
+            x2={Math.min(at.deepest, end)}
+            y1={line.y}
+            y2={line.y}
+            opacity={thread.presence}
+          />
+        )}
+        {stations.map((station) => (
+          <StationOnRail key={station} {...rail} station={station} />
+        ))}
+        <GatesOnRail {...rail} />
+        {thread && at && <Capsule {...rail} thread={thread} at={at} />}
+      </g>
+      <Command {...rail} />
+    </svg>
+  );
+}
+
+function Command({ desk, layout, line, picture }: OnRail) {
+  const { thread } = picture;
+  const request = thread?.request;
+  const { pad, width, isNarrow, terminal } = layout;
+  const room = (isNarrow ? width : line.logFrom - 20) - pad;
+  const text = request ? `$ ${commandOf(request)}` : '$ ▏';
+  return (
+    <text
+      class="mono pick"
+      x={pad}
+      y={line.commandY}
+      font-size={terminal - 1}
+      onClick={() => {
+        if (request) desk.choose({ type: 'request', id: request.id });
+      }}
+    >
+      {fitted(text, room, (terminal - 1) * 1.14)}
+    </text>
+  );
+}
+
+/** Milliseconds that the request was here: since it left the station before. */
+function timeAt({ request, been }: ThreadNow, station: Station, real: number): number | undefined {
+  const { passed, asks } = request;
+  const left = station === 'transaction' ? asks?.at : passed[station];
+  if (left === undefined || left > real || !been.has(station)) return undefined;
+  const before = stations
+    .slice(0, stations.indexOf(station))
+    .map((earlier) => passed[earlier])
+    .findLast((at) => at !== undefined && at <= left);
+  return left - (before ?? request.at);
+}
+
+function StationOnRail({ desk, line, picture, station }: OnRail & { readonly station: Station }) {
+  const { thread } = picture;
+  const [x, y] = [line.stops[station], line.y];
+  const isReached = thread?.been.has(station) === true;
+  const isHere =
+    isReached &&
+    (thread.to === station ||
+      (station === 'transaction' && thread.to === 'key' && !thread.been.has('log')));
+  const tone = !isReached ? 'rest' : thread.isRefused ? 'no' : 'go';
+  const ms = thread && timeAt(thread, station, picture.real);
+  return (
+    <g
+      class={thread ? 'pick' : ''}
+      text-anchor="middle"
+      onClick={() => {
+        if (thread) desk.choose({ type: 'request', id: thread.request.id });
+      }}
+    >
+      <circle class={`halt ${tone}`} cx={x} cy={y} r={8} />
+      <text class={isHere ? 'strong' : 'muted'} x={x} y={y - 33} font-size={line.text + 1}>
+        {titles[station]}
+      </text>
+      {ms !== undefined && (
+        <text class="muted" x={x} y={y + 32} font-size={line.small}>
+          {duration(ms)}
+        </text>
+      )}
+    </g>
+  );
+}
+
+function GatesOnRail(all: OnRail) {
+  const { desk, line, picture } = all;
+  const isQuiet = picture.thread === undefined;
+  return (
+    <>
+      {gatesNow(all).map((gate) => {
+        const isLast = gate.gate === 'followers';
+        const x = isLast ? line.logTo + 16 : line.stops[`gate:${gate.gate}` as Stop]; // as: all others are stops
+        const ys = isLast ? line.members : [line.y];
+        const top = Math.min(...ys);
+        return (
+          <g key={gate.gate} {...gateButton(desk, gate)}>
+            <rect
+              class="nothing"
+              x={x - 14}
+              y={top - 26}
+              width={28}
+              height={Math.max(...ys) - top + 52}
+            />
+            {ys.map((y) => (
+              <line key={y} x1={x} x2={x} y1={y - 13} y2={y + 13} />
+            ))}
+            {!gate.isHeld && (
+              <text
+                class={`halo ${isQuiet ? 'seen' : ''}`}
+                x={x}
+                y={isLast ? Math.max(...ys) + 30 : top - 56}
+                font-size={line.text - 1}
+                text-anchor={isLast ? 'start' : 'middle'}
+              >
+                {gate.words}
+              </text>
+            )}
+          </g>
+        );
+      })}
+    </>
+  );
+}
+
+const capsuleHeight = 32;
+
+function Capsule({ line, picture, thread, at }: OnRail & { thread: ThreadNow; at: OnLine }) {
+  const isWaiting = thread.gate !== undefined || thread.to === 'gate:disk';
+  const name = fitted(nameOf(thread.request) || thread.request.plural, 96, line.text, 600);
+  const label = isWaiting ? `${name} ${duration(thread.ms)}` : name;
+  const full = widthOf(label, 200, line.text) + 26;
+  const width = 16 + (full - 16) * at.isCapsule;
+  const height = 16 + (capsuleHeight - 16) * at.isCapsule;
+  const tone = thread.isRefused ? 'no' : 'go';
+  // Before a gate, not in it.
+  const before = isWaiting && at.isCapsule > 0.9 ? at.x - width / 2 - 8 : at.x;
+  const x = Math.max(before, line.pad + width / 2);
+  const isEntry =
+    picture.columns.some(({ isNew }) => isNew) && thread.to === 'log' && thread.share > 0.9;
+  if (isEntry) return null;
+  return (
+    <g class="bead" opacity={thread.presence}>
+      <rect
+        class={isWaiting ? 'waits' : `fill-${tone}`}
+        x={x - width / 2}
+        y={at.y - height / 2}
+        width={width}
+        height={height}
+        rx={height / 2}
+      />
+      {at.isCapsule > 0.6 && (
+        <text
+          class={isWaiting ? `strong ${tone}` : 'on strong'}
+          x={x}
+          y={at.y}
+          font-size={line.text}
+          text-anchor="middle"
+        >
+          {label}
+        </text>
+      )}
+    </g>
+  );
+}

@@ -1,0 +1,65 @@
+// On the thread of the score: the gates where a write can be held, and the stream that many requests are.
+import type { Drawn } from './context.js';
+import { gateButton, gatesNow } from '../breakpoints.js';
+import type { Stream } from '../../view-model/throughput.js';
+
+/** So many requests a second are one stream: its width says how many. */
+export function Flow({ layout, picture }: Drawn) {
+  const { now, places, log, text } = layout;
+  const { stream } = picture;
+  if (stream === undefined) return null;
+  return (
+    <g>
+      <line
+        class="stream"
+        x1={now}
+        x2={now}
+        y1={places.client}
+        y2={log + 12}
+        stroke-width={widthOfStream(stream)}
+      />
+      <text
+        class="halo strong go"
+        x={now - 24}
+        y={places.client}
+        font-size={text}
+        text-anchor="end"
+      >
+        {stream.perSecond.toLocaleString('en')} a second
+      </text>
+    </g>
+  );
+}
+
+export const widthOfStream = ({ perSecond }: Stream): number =>
+  Math.min(28, 2 + 2 * Math.log2(1 + perSecond / 10));
+
+/** Two posts beside the thread; shut, a bar across it. The last shuts by itself when nobody leads. */
+export function Gates(all: Drawn) {
+  const { desk, layout, picture } = all;
+  const { now, text, isNarrow, places, members } = layout;
+  if (isNarrow || desk.filter.value !== undefined) return null;
+  // With notes beside the stations there is no room for what the gates are for.
+  const isQuiet = picture.stream === undefined && (picture.thread?.presence ?? 0) < 0.3;
+  return (
+    <g>
+      {gatesNow(all).map((gate) => {
+        const isLast = gate.gate === 'followers';
+        const y = isLast ? (members.at(-1) ?? 0) + 20 : places[`gate:${gate.gate}` as 'gate:disk']; // as: those have places
+        const gap = gate.isShut ? 0 : 8;
+        return (
+          <g key={gate.gate} {...gateButton(desk, gate)}>
+            <rect class="nothing" x={now - 24} y={y - 11} width={150} height={22} />
+            <line x1={now - 15} x2={now - gap} y1={y} y2={y} />
+            <line x1={now + gap} x2={now + 15} y1={y} y2={y} />
+            {(isQuiet || y > places.transaction) && (
+              <text class={`halo ${isQuiet ? 'seen' : ''}`} x={now + 32} y={y} font-size={text - 1}>
+                {gate.words}
+              </text>
+            )}
+          </g>
+        );
+      })}
+    </g>
+  );
+}

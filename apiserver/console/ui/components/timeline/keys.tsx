@@ -1,0 +1,160 @@
+// What is kept: a line each key, a dot each change; all others are one line, which a click opens.
+import type { Desk } from '../../state/app-state.js';
+import type { Dot, Row } from '../../view-model/key-rows.js';
+import { fitted, fittedKey } from '../truncate-text.js';
+import { shortKey } from '../../captions/format.js';
+import { conflictOf, type Drawn } from './context.js';
+
+/** Rows grow and shrink, so each stands where those above it end. */
+export function rowY({ layout, picture }: Drawn, key: string | undefined): number {
+  let y = layout.keys;
+  for (const row of picture.rows) {
+    if (row.key === key) return y;
+    y += layout.keyHeight * row.size;
+  }
+  return y;
+}
+
+export function Keys(all: Drawn) {
+  const { picture } = all;
+  return (
+    <g>
+      {picture.rows.map((row) => (
+        <KeyRow key={row.key} {...all} row={row} y={rowY(all, row.key)} />
+      ))}
+      {all.desk.filter.value === undefined && <Others {...all} y={rowY(all, undefined)} />}
+    </g>
+  );
+}
+
+type RowProps = Drawn & { readonly row: Row; readonly y: number };
+
+function KeyRow(all: RowProps) {
+  const { desk, layout, x, row, y } = all;
+  const { left, now, right, pad, text, isNarrow, width } = layout;
+  const { key, state, spans, size } = row;
+  const isMarked = desk.registry.marked.value === key;
+  const [folders, name] = fittedKey(shortKey(key), isNarrow ? width - 80 : left - pad - 14, text);
+  return (
+    <g opacity={size}>
+      <line class="rail" x1={left} x2={now} y1={y} y2={y} />
+      {spans.map(([from, to]) => (
+        <line
+          key={from}
+          class="key"
+          x1={Math.max(left, x(from))}
+          x2={Math.min(now, Math.max(left, x(to)))}
+          y1={y}
+          y2={y}
+        />
+      ))}
+      <text
+        class={`pick ${state === undefined ? 'faint' : ''}`}
+        x={pad}
+        y={isNarrow ? y - 15 : y}
+        font-size={isNarrow ? text - 1 : text}
+        onClick={() => {
+          desk.openKey(key);
+        }}
+      >
+        {isMarked && <tspan class="go">{'› '}</tspan>}
+        <tspan class="muted">{folders}</tspan>
+        <tspan class={isMarked ? 'strong go' : 'strong'}>{name}</tspan>
+      </text>
+      <Dots {...all} />
+      {!isNarrow && state !== undefined && (
+        <text class="muted" x={right} y={y} font-size={text}>
+          {fitted(state.summary, width - right - pad, text)}
+        </text>
+      )}
+    </g>
+  );
+}
+
+const freshSeconds = 2.5;
+
+/** What has just changed lights up. */
+function isFresh({ director: { memory, programme }, shown }: Desk, place: number): boolean {
+  if (place < memory.nextPlace - 200) return false;
+  const at = memory.column(place)?.appliedAt;
+  const since = at === undefined || at === 0 ? Infinity : shown.value - programme.shownAt(at);
+  return since >= 0 && since < freshSeconds;
+}
+
+function Dots({ desk, layout, picture, x, fade, row, y }: RowProps) {
+  const { key, dots } = row;
+  const conflict = picture.thread?.isRefused === true ? conflictOf(picture) : undefined;
+  const own = picture.thread?.request.place;
+  const chosen = desk.chosen.value;
+  const isChosen = (revision: number): boolean =>
+    chosen?.type === 'change' && chosen.key === key && chosen.revision === revision;
+  const toneOf = ({ place, revision, isDeletion }: Dot): string => {
+    if (isDeletion) return 'gone';
+    if (revision === conflict) return 'fill-no';
+    return place === own || isFresh(desk, place) ? 'fill-go' : 'fill-ink';
+  };
+  return (
+    <>
+      {dots.map((dot) => (
+        <circle
+          key={dot.revision}
+          class={`dot ${toneOf(dot)} ${isChosen(dot.revision) ? 'chosen' : ''}`}
+          cx={x(dot.place)}
+          cy={y}
+          r={dot.place === own ? layout.dot + 1 : layout.dot}
+          opacity={fade(dot.place)}
+          onClick={() => {
+            desk.openKey(key, dot.revision);
+          }}
+        >
+          <title>{`revision ${dot.revision}${dot.isDeletion ? ', deleted' : ''}`}</title>
+        </circle>
+      ))}
+    </>
+  );
+}
+
+const radiusOf = (changes: number, max: number): number =>
+  4.5 + Math.min(max - 4.5, Math.log2(changes) * 1.1);
+
+function Others({ desk, layout, picture, x, fade, y }: Drawn & { y: number }) {
+  const { left, now, pad, text, isNarrow, right, width } = layout;
+  const { count, dots, last } = picture.others;
+  const open = (): void => {
+    desk.open('');
+  };
+  return (
+    <g>
+      <line class="key" x1={left} x2={now} y1={y} y2={y} />
+      {dots.map(({ place, revision, changes }) => (
+        <circle
+          key={place}
+          class={`dot ${isFresh(desk, place) ? 'fill-go' : 'fill-ink'}`}
+          cx={x(place)}
+          cy={y}
+          r={radiusOf(changes, isNarrow ? 7 : 12.5)}
+          opacity={fade(place)}
+          onClick={() => {
+            desk.choose({ type: 'column', place });
+          }}
+        >
+          <title>{`revision ${revision}: ${changes} of these keys`}</title>
+        </circle>
+      ))}
+      <text
+        class={`pick strong ${isNarrow ? 'halo' : ''}`}
+        x={pad}
+        y={isNarrow ? y - 15 : y}
+        font-size={isNarrow ? text - 1 : text}
+        onClick={open}
+      >
+        {`${count.toLocaleString('en')} ${picture.rows.length > 0 ? 'other ' : ''}${count === 1 ? 'key' : 'keys'}`}
+      </text>
+      {!isNarrow && (
+        <text class="muted" x={right} y={y} font-size={text}>
+          {fitted(shortKey(last), width - right - pad, text)}
+        </text>
+      )}
+    </g>
+  );
+}

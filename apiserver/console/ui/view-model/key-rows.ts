@@ -1,0 +1,171 @@
+// The keys that have a line of their own at one moment, and all others as one line.
+import { changesIn } from '../state/entry-revisions.js';
+import type { Memory } from '../state/event-store.js';
+import { during } from '../playback/animation.js';
+import { size } from '../captions/format.js';
+import type { View } from './types.js';
+import type { Listed } from './key-list.js';
+import type { Programme } from '../playback/schedule.js';
+import { stateAt } from '../state/key-history.js';
+import type { KeyState } from '../state/records.js';
+import { lastUpTo } from '../state/monotonic-series.js';
+import type { ThreadNow } from './request-position.js';
+
+export interface Dot {
+  readonly place: number;
+  readonly revision: number;
+  readonly isDeletion: boolean;
+}
+
+export interface Row {
+  readonly key: string;
+  /** Its height's share: lines come and go softly. */
+  readonly size: number;
+  readonly state: KeyState | undefined;
+  readonly dots: readonly Dot[];
+  /** Where it is there: from one place to another; the last may be open. */
+  readonly spans: readonly (readonly [from: number, to: number])[];
+}
+
+export interface Others {
+  readonly count: number;
+  /** The one that was changed last. */
+  readonly last: string;
+  readonly dots: readonly {
+    readonly place: number;
+    readonly revision: number;
+    readonly changes: number;
+  }[];
+}
+
+interface Moment {
+  readonly shown: number;
+  readonly revision: number;
+  readonly first: number;
+  readonly view: View;
+  readonly thread: ThreadNow | undefined;
+  readonly step: number;
+}
+
+const growSeconds = 0.7;
+
+export function rowsAt(memory: Memory, programme: Programme, moment: Moment) {
+  const { shown, revision, first, view, step } = moment;
+  const sizes = sizesAt(programme, shown, view);
+  const asked = moment.thread?.comparesFor === undefined ? '' : moment.thread.request.asks?.key;
+  const rows = view.listed
+    ? view.listed.map((listed) =>
+        listed.key.endsWith('/')
+          ? folderOf(memory, listed, moment)
+          : rowOf(memory, listed.key, 1, moment),
+      )
+    : [...sizes.keys()]
+        .sort()
+        .map((key) => rowOf(memory, key, sizes.get(key) ?? 1, moment))
+        .filter(({ state, dots, key }) => state !== undefined || dots.length > 0 || key === asked);
+  const own = new Set(rows.map(({ key }) => key));
+  const there = rows.filter(({ state }) => state !== undefined).length;
+  return { rows, others: othersAt(memory, own, { revision, first, there, step }) };
+}
+
+function sizesAt({ rows }: Programme, shown: number, view: View): Map<string, number> {
+  const index = lastUpTo(rows, shown, ({ from }) => from);
+  const now = rows[index] ?? { from: 0, keys: [] };
+  const before = rows[index - 1]?.keys ?? now.keys;
+  const grown = during(shown, now.from, now.from + growSeconds);
+  const sizes = new Map<string, number>();
+  const shownKeys = now.keys.slice(0, view.rows);
+  const oldKeys = before.slice(0, view.rows);
+  for (const key of shownKeys) sizes.set(key, oldKeys.includes(key) ? 1 : grown);
+  if (grown < 1) for (const key of oldKeys) if (!sizes.has(key)) sizes.set(key, 1 - grown);
+  return sizes;
+}
+
+function rowOf(memory: Memory, key: string, size: number, { revision, first, step }: Moment): Row {
+  const past = memory.key(key);
+  if (past === undefined) return { key, size, state: undefined, dots: [], spans: [] };
+  const dots: Dot[] = [];
+  const spans: [number, number][] = [];
+  let from: number | undefined;
+  // What lies left of the page's edge only says whether the line is there.
+  const last = lastUpTo(past.states, revision, (state) => state.revision);
+  for (let index = last; index >= 0; index--) {
+    const state = past.states[index];
+    if (state === undefined) break;
+    const place = memory.placeOfRevision(state.revision) ?? -Infinity;
+    if (place >= first) {
+      // Closer ones cannot be told apart.
+      const next = dots[0]?.place ?? Infinity;
+      if (next - place >= step)
+        dots.unshift({ place, revision: state.revision, isDeletion: state.isDeleted });
+      continue;
+    }
+    if (!state.isDeleted) from = -Infinity;
+    break;
+  }
+  for (const { place, isDeletion } of dots) {
+    if (isDeletion && from !== undefined) spans.push([from, place]);
+    from = isDeletion ? undefined : (from ?? place);
+  }
+  if (from !== undefined) spans.push([from, Infinity]);
+  return { key, size, state: stateAt(past, revision), dots, spans };
+}
+
+/** A line for all keys of a folder: a dot where any of them changed. */
+function folderOf(
+  memory: Memory,
+  { key, count, bytes }: Listed,
+  { revision, first, step }: Moment,
+): Row {
+  const dots: Dot[] = [];
+  const last = memory.placeOfRevision(revision) ?? first;
+  for (let place = first - (first % step) + step - 1; place <= last; place += step) {
+    const column = memory.column(place);
+    const at = column?.revision;
+    if (column === undefined || at === undefined) continue;
+    const { changes } = changesIn(memory, column);
+    if (changes.some((change) => change.key.startsWith(key))) {
+      dots.push({ place, revision: at, isDeletion: false });
+    }
+  }
+  const summary = `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}${bytes === 0 ? '' : `, ${size(bytes)}`}`;
+  const state = { revision, isDeleted: false, version: 1, bytes, summary };
+  return { key, size: 1, state, dots, spans: [[-Infinity, Infinity]] };
+}
+
+function othersAt(
+  memory: Memory,
+  own: ReadonlySet<string>,
+  {
+    revision,
+    first,
+    there,
+    step,
+  }: { revision: number; first: number; there: number; step: number },
+): Others {
+  const dots: { place: number; revision: number; changes: number }[] = [];
+  let lastKey = '';
+  const last = memory.placeOfRevision(revision) ?? first;
+  for (let place = first - (first % step) + step - 1; place <= last; place += step) {
+    const column = memory.column(place);
+    const at = column?.revision;
+    if (column === undefined || at === undefined) continue;
+    const made = changesIn(memory, column);
+    const others = made.changes.filter(({ key }) => !own.has(key));
+    const changes = made.more + others.length;
+    lastKey = others[0]?.key ?? lastKey;
+    if (changes > 0) dots.push({ place, revision: at, changes: changes * step });
+  }
+  return { count: Math.max(0, memory.registry.countAt(revision) - there), last: lastKey, dots };
+}
+
+/** Before anybody has touched something: the newest of what people make. */
+export function openingRows(memory: Memory, max: number): readonly string[] {
+  const names =
+    /^\/registry\/(?:pods|deployments|configmaps|services|secrets|statefulsets|jobs)\/default\/(?!kube)/;
+  return [...memory.registry.keys.values()]
+    .filter(({ key, isThere }) => isThere && names.test(key))
+    .sort((a, b) => (b.states.at(-1)?.revision ?? 0) - (a.states.at(-1)?.revision ?? 0))
+    .slice(0, max)
+    .map(({ key }) => key);
+}

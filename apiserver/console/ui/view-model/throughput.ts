@@ -1,0 +1,74 @@
+// Stream: above what an eye can follow requests are no things any more: so many a second, and how long half of them take at each station.
+import { stations, type Station, type Time } from '../../events.js';
+import type { Memory } from '../state/event-store.js';
+import type { Request } from '../state/records.js';
+import { lastUpTo } from '../state/monotonic-series.js';
+
+export interface Stream {
+  readonly perSecond: number;
+  readonly writesPerSecond: number;
+  /** Milliseconds. */
+  readonly medians: Partial<Record<Station | 'answer', number>>;
+}
+
+/** A server tells of them once a second. */
+const windowMs = 2500;
+const samplesMax = 100;
+
+export function streamAt(memory: Memory, real: Time): Stream | undefined {
+  const newest = new Map<string, { requests: number; writes: number }>();
+  for (const { at, member, requests, writes, overMs } of ratesUntil(memory, real)) {
+    if (at < real - windowMs) continue;
+    const seconds = Math.max(1, overMs / 1000);
+    newest.set(member, { requests: requests / seconds, writes: writes / seconds });
+  }
+  if (newest.size === 0) return undefined;
+  const sum = (of: 'requests' | 'writes'): number =>
+    Math.round([...newest.values()].reduce((all, each) => all + each[of], 0));
+  return {
+    perSecond: sum('requests'),
+    writesPerSecond: sum('writes'),
+    medians: mediansOf(requestsUntil(memory, real)),
+  };
+}
+
+function mediansOf(samples: readonly Request[]): Stream['medians'] {
+  const medians: Partial<Record<Station | 'answer', number>> = {};
+  for (const station of stations) {
+    const found = median(
+      samples.flatMap(({ passed }) => {
+        const at = passed[station];
+        const before = stations
+          .slice(0, stations.indexOf(station))
+          .map((earlier) => passed[earlier])
+          .findLast((time) => time !== undefined);
+        return at === undefined || before === undefined ? [] : [at - before];
+      }),
+    );
+    if (found !== undefined) medians[station] = found;
+  }
+  const answer = median(
+    samples.flatMap(({ at, answered }) => (answered ? [answered.at - at] : [])),
+  );
+  if (answer !== undefined) medians.answer = answer;
+  return medians;
+}
+
+const median = (values: readonly number[]): number | undefined =>
+  [...values].sort((a, b) => a - b)[values.length >> 1];
+
+/** The last of each member, and some before. */
+function ratesUntil({ rates, members }: Memory, at: Time): Memory['rates'] {
+  const until = lastUpTo(rates, at, (rate) => rate.at) + 1;
+  return rates.slice(Math.max(0, until - 4 * members.size), until);
+}
+
+/** The newest that had their answer by then. */
+function requestsUntil({ requests }: Memory, at: Time): readonly Request[] {
+  const found: Request[] = [];
+  for (const request of [...requests.values()].slice(-2000).reverse()) {
+    if ((request.answered?.at ?? Infinity) <= at && request.verb !== 'watch') found.push(request);
+    if (found.length >= samplesMax) break;
+  }
+  return found;
+}

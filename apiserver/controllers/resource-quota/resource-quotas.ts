@@ -1,0 +1,160 @@
+// Counts what is there when a ResourceQuota is new, or has other limits. From then on each write keeps the usage right
+// (apiserver/admission/plugins/resource-quota/usage-tracker.ts); a look at it soon after changes mends what did not come by there: what somebody wrote past
+// the API, and Pods that should be gone and count no more.
+import type { LocalClient } from '../../apimachinery/local-client-types.js';
+import { formatQuantity } from '../../apimachinery/quantity.js';
+import type { Resource } from '../../kinds/resource.js';
+import { child } from '../../kinds/validation/field-accessors.js';
+import { quotaLine } from '../../admission/plugins/resource-quota/usage-tracker.js';
+import type { Amounts } from '../../admission/plugins/resource-quota/evaluators.js';
+import { quotaOf, type Quota } from '../../admission/plugins/resource-quota/quota.js';
+import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
+import { namespaceOf, type StoredEntry } from '../../storage/cache/entry.js';
+import { inform } from '../../storage/informer.js';
+import type { ControllerContext } from '../framework/types.js';
+import { controllerClient, ownClient, refOf, unlessGone } from '../framework/client.js';
+import { endWith } from '../framework/leader-election.js';
+import { WorkQueue } from '../framework/work-queue.js';
+import { usageIn } from './namespace-usage.js';
+
+export const quotaControllerName = 'resourcequota-controller';
+
+export async function startResourceQuotas(context: ControllerContext): Promise<void> {
+  const { rest } = context;
+  const quotas = rest.catalog.find('', 'v1', 'resourcequotas');
+  if (quotas !== undefined) await new QuotaController(context, quotas).start();
+}
+
+/** How long after a change the usage is looked at again, at the earliest. */
+const restMinMs = 1_000;
+/** Times what the last look took. */
+const restShare = 50;
+/** Writes of others that may be faster than a count, before they are stopped. */
+const triesMax = 5;
+
+class QuotaController {
+  private readonly context: ControllerContext;
+  private readonly rest: RestDeps;
+  private readonly quotas: Resource;
+  private readonly client: LocalClient;
+  private readonly queue: WorkQueue<string>;
+  /** By namespace: the paths of its quotas. */
+  private readonly paths = new Map<string, Set<string>>();
+  private readonly looks = new Map<
+    string,
+    { readonly atMs: number; readonly cancel: () => void }
+  >();
+  private lastTookMs = 0;
+
+  constructor(context: ControllerContext, quotas: Resource) {
+    this.context = context;
+    this.rest = context.rest;
+    this.quotas = quotas;
+    this.client = controllerClient(context.rest, quotaControllerName);
+    this.queue = new WorkQueue((path) => this.settle(path), context, 1);
+  }
+
+  async start(): Promise<void> {
+    const { signal } = this.context;
+    const unobserve = this.rest.caches.observe((_kind, path) => {
+      if (this.paths.size === 0) return;
+      const namespace = namespaceOf(path);
+      if (this.paths.has(namespace)) this.lookLater(namespace, this.restMs);
+    });
+    endWith(signal, () => {
+      unobserve();
+      for (const { cancel } of this.looks.values()) cancel();
+    });
+    await inform({
+      ...this.context,
+      cache: () => cacheOf(this.rest, this.quotas),
+      tell: ({ path, before, after }) => {
+        this.note(path, after);
+        if (after !== undefined && (before === undefined || !quotaOf(after).isCounted))
+          this.queue.add(path, path);
+      },
+    }).synced;
+  }
+
+  private get restMs(): number {
+    return Math.max(restMinMs, this.lastTookMs * restShare);
+  }
+
+  private note(path: string, entry: StoredEntry | undefined): void {
+    const namespace = namespaceOf(path);
+    const paths = this.paths.get(namespace) ?? new Set();
+    if (entry === undefined) paths.delete(path);
+    else paths.add(path);
+    if (paths.size === 0) this.paths.delete(namespace);
+    else this.paths.set(namespace, paths);
+  }
+
+  private lookLater(namespace: string, delayMs: number): void {
+    const { clock, signal } = this.context;
+    const atMs = clock.now() + delayMs;
+    const planned = this.looks.get(namespace);
+    if (signal.aborted || (planned !== undefined && planned.atMs <= atMs)) return;
+    planned?.cancel();
+    const cancel = clock.after(delayMs, () => {
+      this.looks.delete(namespace);
+      for (const path of this.paths.get(namespace) ?? []) this.queue.add(path, path);
+    });
+    this.looks.set(namespace, { atMs, cancel });
+  }
+
+  /** Whatever changes the usage while it is counted changes the quota, too: then it is counted again. */
+  private async settle(path: string): Promise<void> {
+    if (await this.count(path)) return;
+    const line = quotaLine(this.rest, this.quotas, namespaceOf(path)) ?? path;
+    // This server's writers wait meanwhile; those of others do not.
+    const isSettled = await this.rest.objects.inTurn(async (turn) => {
+      await turn.take(line);
+      for (let tries = 0; tries < triesMax; tries++) if (await this.count(path)) return true;
+      return false;
+    });
+    if (!isSettled) await this.enforce(path);
+  }
+
+  /** False: others were faster, and its limits are not in force yet. */
+  private async count(path: string): Promise<boolean> {
+    const { clock } = this.context;
+    const namespace = namespaceOf(path);
+    const entry = await cacheOf(this.rest, this.quotas).get(path, { type: 'fresh' });
+    if (entry === undefined) return true;
+    const quota = quotaOf(entry);
+    const fromMs = clock.now();
+    const { used, untilMs } = await usageIn(this.rest, namespace, quota);
+    this.lastTookMs = clock.now() - fromMs;
+    if (untilMs < Infinity) this.lookLater(namespace, untilMs - fromMs + 1);
+    if (quota.isCounted && isSame(quota, used)) return true;
+    // Of one that was counted before, the write that was faster brings the next look.
+    return (await this.write(entry, used)) || quota.isCounted;
+  }
+
+  /**
+   * Nobody escapes a quota by writing faster than it is counted: its limits come first, and what is not counted yet is
+   * refused. The change brings the next count. The controller's role may not patch.
+   */
+  private async enforce(path: string): Promise<void> {
+    const ref = refOf(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
+    const status = ownClient(this.rest, quotaControllerName).subresource(ref, 'status');
+    const limits = [{ op: 'copy', from: '/spec/hard', path: '/status/hard' }];
+    await unlessGone(status.patch(limits, { type: 'json' }));
+  }
+
+  /** False: the quota is another by now. */
+  private async write(entry: StoredEntry, used: Amounts): Promise<boolean> {
+    const quota = entry.parse();
+    const amounts = [...used].map(([name, amount]) => [name, formatQuantity(amount)] as const);
+    quota['status'] = {
+      hard: child(quota, 'spec', 'hard') ?? {},
+      used: Object.fromEntries(amounts),
+    };
+    const written = this.client.subresource(quota, 'status').update(quota);
+    return (await unlessGone(written)) !== undefined;
+  }
+}
+
+const isSame = (quota: Quota, used: Amounts): boolean =>
+  quota.used.size === used.size &&
+  [...used].every(([name, { nano }]) => quota.used.get(name)?.nano === nano);

@@ -1,0 +1,24 @@
+// `fieldPath` of a rule: the place below the rule's own that a violation is told of: `.spec.name`, `['a-b']`.
+import type { SchemaNode } from '../../apimachinery/schema-node.js';
+
+const step = /\.([^.[\]]*)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]|([^]+)/gy;
+
+/** As errors print it, without a leading dot; undefined: it leads nowhere. */
+export function readFieldPath(text: string, schema: SchemaNode): string | undefined {
+  let node: SchemaNode | undefined = schema;
+  let path = '';
+  for (const [all, name, quoted, other] of text.matchAll(step)) {
+    if (other !== undefined) return undefined;
+    const key: string = name ?? quoted?.replace(/\\(['\\])/g, '$1') ?? all;
+    const { properties, additionalProperties }: SchemaNode = node;
+    if (properties !== undefined) {
+      node = Object.hasOwn(properties, key) ? properties[key] : undefined;
+      path += path === '' ? key : `.${key}`;
+    } else {
+      node = typeof additionalProperties === 'object' ? additionalProperties : undefined;
+      path += `[${key}]`;
+    }
+    if (node === undefined) return undefined;
+  }
+  return path;
+}

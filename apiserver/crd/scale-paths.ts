@@ -1,0 +1,46 @@
+// Where an object has its replicas: built-in kinds in the usual place, a custom resource where its definition says.
+// Paths are `.spec.replicas` style: plain members, the leading dot optional.
+import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { goType, goValue } from '../patch/managed-fields/go-format.js';
+import type { ScalePaths } from '../kinds/resource.js';
+
+export const membersOfPath = (path: string): string[] =>
+  path.split('.').filter((member) => member !== '');
+
+/** '' is nowhere. */
+export function valueAtPath(object: JsonObject, path: string): Json | undefined {
+  if (path === '') return undefined;
+  let value: Json | undefined = object;
+  for (const member of membersOfPath(path))
+    value = isJsonObject(value) && Object.hasOwn(value, member) ? value[member] : undefined;
+  return value;
+}
+
+const replicasMax = 2 ** 31 - 1;
+
+/** A custom resource that could not be read as a Scale. */
+export function scaleErrors(object: JsonObject, paths: ScalePaths): FieldError[] {
+  return [...replicasErrors(object, paths.specReplicasPath), ...scaleStatusErrors(object, paths)];
+}
+
+export function scaleStatusErrors(object: JsonObject, paths: ScalePaths): FieldError[] {
+  const { statusReplicasPath, labelSelectorPath = '' } = paths;
+  const errors = replicasErrors(object, statusReplicasPath);
+  const selector = valueAtPath(object, labelSelectorPath);
+  if (selector !== undefined && typeof selector !== 'string')
+    errors.push(invalid(labelSelectorPath, '', mistyped(labelSelectorPath, selector, 'string')));
+  return errors;
+}
+
+function replicasErrors(object: JsonObject, path: string): FieldError[] {
+  const replicas = valueAtPath(object, path);
+  if (replicas === undefined) return [];
+  if (goType(replicas) !== 'int64') return [invalid(path, 0, mistyped(path, replicas, 'int64'))];
+  if (Number(replicas) < 0) return [invalid(path, replicas, 'should be a non-negative integer')];
+  if (Number(replicas) <= replicasMax) return [];
+  return [invalid(path, replicas, `should be less than or equal to ${replicasMax}`)];
+}
+
+const mistyped = (path: string, value: Json, expected: string): string =>
+  `${path} accessor error: ${goValue(value)} is of the type ${value === null ? '<nil>' : goType(value)}, expected ${expected}`;

@@ -1,0 +1,87 @@
+// What the flags of authentication-flags.ts come to. Throws UsageError, in kube-apiserver's words, for those that contradict each other.
+import { must, UsageError, type FlagValues } from './parser/parse.js';
+import type { signInFlags } from './authentication-flags.js';
+
+export interface SignInConfig {
+  /** Of --authentication-config. */
+  readonly file: string | undefined;
+  readonly oidc: OidcConfig | undefined;
+  readonly webhook: TokenWebhookConfig | undefined;
+  /** By --anonymous-auth: no file may say otherwise. */
+  readonly isAnonymousChosen: boolean;
+}
+
+/** Texts that were not given are ''. */
+export interface OidcConfig {
+  readonly issuerUrl: string;
+  readonly clientId: string;
+  readonly usernameClaim: string;
+  readonly usernamePrefix: string;
+  readonly groupsClaim: string;
+  readonly groupsPrefix: string;
+  readonly requiredClaims: Readonly<Record<string, string>>;
+  readonly algorithms: readonly string[];
+  readonly caFile: string | undefined;
+}
+
+export interface TokenWebhookConfig {
+  /** A kubeconfig. */
+  readonly file: string;
+  readonly version: 'v1' | 'v1beta1';
+  readonly rememberedMs: number;
+}
+
+type Values = FlagValues<typeof signInFlags> & {
+  readonly 'anonymous-auth': boolean | undefined;
+};
+
+export function signInConfig(values: Values): SignInConfig {
+  const file = values['authentication-config'];
+  const oidc = oidcConfig(values);
+  if (file !== undefined && oidc !== undefined)
+    throw new UsageError(
+      '--authentication-config: the file and oidc-* flags are mutually exclusive',
+    );
+  const webhookFile = values['authentication-token-webhook-config-file'];
+  return {
+    file,
+    oidc,
+    isAnonymousChosen: values['anonymous-auth'] !== undefined,
+    webhook:
+      webhookFile === undefined
+        ? undefined
+        : {
+            file: webhookFile,
+            version: must(values, 'authentication-token-webhook-version'),
+            rememberedMs: must(values, 'authentication-token-webhook-cache-ttl'),
+          },
+  };
+}
+
+function oidcConfig(values: Values): OidcConfig | undefined {
+  const isGiven = Object.entries(values).some(
+    ([name, value]) => name.startsWith('oidc-') && value !== undefined,
+  );
+  if (!isGiven) return undefined;
+  const issuerUrl = values['oidc-issuer-url'];
+  const clientId = values['oidc-client-id'];
+  if (issuerUrl === undefined || clientId === undefined)
+    throw new UsageError(
+      '--oidc-issuer-url and --oidc-client-id must be specified together when any oidc-* flags are set',
+    );
+  const pairs = (values['oidc-required-claim'] ?? []).map((pair): [string, string] => {
+    const equals = pair.indexOf('=');
+    return [pair.slice(0, equals), pair.slice(equals + 1)];
+  });
+  return {
+    issuerUrl,
+    clientId,
+    usernameClaim: values['oidc-username-claim'] ?? 'sub',
+    usernamePrefix: values['oidc-username-prefix'] ?? '',
+    groupsClaim: values['oidc-groups-claim'] ?? '',
+    groupsPrefix: values['oidc-groups-prefix'] ?? '',
+    requiredClaims: Object.fromEntries(pairs),
+    algorithms: values['oidc-signing-algs'] ?? ['RS256'],
+    caFile: values['oidc-ca-file'],
+  };
+}

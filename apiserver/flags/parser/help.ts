@@ -1,0 +1,90 @@
+// --help: the rows of a flag table in groups, as wide as the reader's terminal.
+import type { Flag, FlagTable } from './parse.js';
+import { flagGroups } from './help-groups.js';
+
+/** Longer flags have their text on the next line. */
+const leftColumn = 34;
+const widthMin = 60;
+/** So few need no groups. */
+const flatMax = 12;
+
+const isIdle = ({ help }: Flag<unknown>): boolean => help.startsWith('accepted and not ');
+const isRefused = ({ help }: Flag<unknown>): boolean => help.startsWith('not implemented');
+const isWithoutUse = (flag: Flag<unknown>): boolean => isIdle(flag) || isRefused(flag);
+
+export function describeFlags(table: FlagTable, width: number): string {
+  return Object.entries(table)
+    .map(([name, flag]) => describeFlag(name, flag, width))
+    .join('\n');
+}
+
+/** Each group below its title; of those without effect the names alone. */
+export function describeGroups(table: FlagTable, width: number): string {
+  if (Object.keys(table).length <= flatMax) return describeFlags(table, width);
+  const titled = groupsOf(table).map(
+    ({ title, rows }) => `${title}:\n${describeFlags(rows, width)}`,
+  );
+  const named = (title: string, isWanted: (flag: Flag<unknown>) => boolean): string[] => {
+    const rows = Object.entries(table).filter(([, flag]) => isWanted(flag));
+    const names = rows.map(([name]) => `--${name}`).join(', ');
+    return rows.length === 0 ? [] : [`${title}:\n  ${wrap(names, width - 2).join('\n  ')}`];
+  };
+  return [
+    ...titled,
+    ...named('Accepted, and without effect here', isIdle),
+    ...named('Not built, and refused', isRefused),
+  ].join('\n\n');
+}
+
+interface ShownGroup {
+  readonly title: string;
+  readonly rows: FlagTable;
+}
+
+/** Of the flags that have an effect. */
+export function groupsOf(table: FlagTable): readonly ShownGroup[] {
+  const left = new Map(Object.entries(table).filter(([, flag]) => !isWithoutUse(flag)));
+  const take = (title: string, isWanted: (name: string) => boolean): ShownGroup => {
+    const rows = [...left].filter(([name]) => isWanted(name));
+    for (const [name] of rows) left.delete(name);
+    return { title, rows: Object.fromEntries(rows) };
+  };
+  const groups = flagGroups.map(({ title, names }) => {
+    const group = take(title, (name) => names.some((pattern) => fits(name, pattern)));
+    const rank = (name: string): number => names.findIndex((pattern) => fits(name, pattern));
+    const rows = Object.entries(group.rows).sort(([a], [b]) => rank(a) - rank(b));
+    return { title, rows: Object.fromEntries(rows) };
+  });
+  return [...groups, take('Other', () => true)].filter(({ rows }) => Object.keys(rows).length > 0);
+}
+
+/** `peer-*` stands for all that begin so. */
+const fits = (name: string, pattern: string): boolean =>
+  pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+
+function describeFlag(name: string, flag: Flag<unknown>, width: number): string {
+  const { letter, value, fallback, help } = flag;
+  const short = letter === undefined ? '' : `-${letter}, `;
+  const left = `  ${short}--${name}${value === '' ? '' : ` ${value}`}`;
+  const hasDefault = fallback !== undefined && fallback !== '' && value !== '';
+  const text = hasDefault ? `${help} (default ${fallback})` : help;
+  const lines = wrap(text, Math.max(width, widthMin) - leftColumn);
+  const [first = '', ...rest] = lines.map((line) => `${' '.repeat(leftColumn)}${line}`);
+  const shown =
+    left.length + 2 <= leftColumn
+      ? [`${left.padEnd(leftColumn)}${first.trimStart()}`]
+      : [left, first];
+  return [...shown, ...rest].join('\n');
+}
+
+export function wrap(text: string, width: number): string[] {
+  const lines: string[] = [];
+  let line = '';
+  for (const word of text.split(' ')) {
+    if (line !== '' && line.length + 1 + word.length > width) {
+      lines.push(line);
+      line = word;
+    } else line = line === '' ? word : `${line} ${word}`;
+  }
+  return [...lines, line];
+}

@@ -1,0 +1,242 @@
+// Discovery: which groups, versions and resources there are. Each document is made once per generation of the
+// catalog and sent as bytes. Field order and sorting are interface: clients and their tests compare text.
+import { createHash } from 'node:crypto';
+import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.js';
+import type { Catalog } from '../../kinds/resource-registry.js';
+import type { Resource, Subresource } from '../../kinds/resource.js';
+import { bodyOf } from '../../schema/protobuf/encode.js';
+import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
+import { CachedDocument, type DocumentReply, type DocumentRequest } from '../response/cached-document.js';
+import { encodeJson } from '../response/protobuf-cache.js';
+import { clausesOf, negotiateStatus, type Format } from '../response/negotiate.js';
+import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
+
+type AggregatedVersion = 'v2' | 'v2beta1';
+
+const json = 'application/json';
+const encoder = new TextEncoder();
+
+/** Pages below /api and /apis that name no resource. */
+export class Discovery {
+  readonly #catalog: Catalog;
+  readonly #serverAddress: string;
+  #generation = -1;
+  #documents = new Map<string, CachedDocument | undefined>();
+
+  /** `serverAddress` is host:port, for clients that look for the server's own address in /api. */
+  constructor(catalog: Catalog, serverAddress: string) {
+    this.#catalog = catalog;
+    this.#serverAddress = serverAddress;
+  }
+
+  /**
+   * `path` is one of /api, /api/v1, /apis, /apis/G, /apis/G/V, with or without a slash at the end. Undefined:
+   * no such page (404).
+   */
+  answer(path: string, request: DocumentRequest): DocumentReply | undefined {
+    if (this.#generation !== this.#catalog.generation) {
+      this.#documents = new Map();
+      this.#generation = this.#catalog.generation;
+    }
+    const page = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
+    const isRoot = page === '/api' || page === '/apis';
+    const aggregated = isRoot ? aggregatedVersion(request.accept) : undefined;
+    if (aggregated !== undefined)
+      return this.#document(`${page} ${aggregated}`, () =>
+        this.#aggregated(page, aggregated),
+      )?.replyTagged(request);
+    const format = negotiateStatus(request.accept);
+    const document = this.#document(`${page} ${format}`, () => this.#plain(page, format));
+    return document?.reply(request, isRoot ? { Vary: 'Accept' } : {});
+  }
+
+  #document(key: string, make: () => CachedDocument | undefined): CachedDocument | undefined {
+    const known = this.#documents.get(key);
+    if (known !== undefined) return known;
+    const made = make();
+    // Pages that do not exist are not remembered: their names are the client's choice, without end.
+    if (made !== undefined) this.#documents.set(key, made);
+    return made;
+  }
+
+  #plain(page: string, format: Format): CachedDocument | undefined {
+    const value = this.#plainValue(page.split('/').slice(1));
+    if (value === undefined) return undefined;
+    switch (format) {
+      case 'json':
+        return new CachedDocument(encode(value), json);
+      case 'yaml':
+        return new CachedDocument(encoder.encode(stringifyYaml(value)), 'application/yaml');
+      case 'protobuf':
+        return new CachedDocument(bodyOf(encodeJson(encode(value))), protobufMediaType);
+    }
+  }
+
+  #plainValue([root, first, second, ...rest]: readonly string[]): JsonObject | undefined {
+    if (rest.length > 0) return undefined;
+    if (root === 'api') {
+      if (first === undefined) return this.#legacyVersions();
+      return second === undefined && first === 'v1' ? this.#resourceList('', 'v1') : undefined;
+    }
+    if (root !== 'apis' || first === '') return undefined;
+    if (first === undefined) return this.#groupList();
+    return second === undefined ? this.#group(first) : this.#resourceList(first, second);
+  }
+
+  #legacyVersions(): JsonObject {
+    return {
+      kind: 'APIVersions',
+      versions: ['v1'],
+      serverAddressByClientCIDRs: [{ clientCIDR: '0.0.0.0/0', serverAddress: this.#serverAddress }],
+    };
+  }
+
+  #groupList(): JsonObject {
+    const groups = this.#catalog.groups().filter(({ name }) => name !== '');
+    return {
+      kind: 'APIGroupList',
+      apiVersion: 'v1',
+      groups: groups.map(({ name, versions }) => groupOf(name, versions)),
+    };
+  }
+
+  #group(wanted: string): JsonObject | undefined {
+    const group = this.#catalog.groups().find(({ name }) => name === wanted);
+    return group && { kind: 'APIGroup', apiVersion: 'v1', ...groupOf(wanted, group.versions) };
+  }
+
+  #resourceList(group: string, version: string): JsonObject | undefined {
+    const rows = this.#catalog.version(group, version);
+    if (rows.length === 0) return undefined;
+    const resources = rows.flatMap((row) => [
+      resourceEntry(row),
+      ...subresourcesOf(row).map((subresource) => subresourceEntry(row, subresource)),
+    ]);
+    return {
+      kind: 'APIResourceList',
+      // The core group's page is older than this field, and stays without it.
+      ...(group === '' ? {} : { apiVersion: 'v1' }),
+      groupVersion: apiVersionOf(group, version),
+      resources,
+    };
+  }
+
+  #aggregated(page: string, version: AggregatedVersion): CachedDocument {
+    const isCore = page === '/api';
+    const items = this.#catalog
+      .groups()
+      .filter(({ name }) => (name === '') === isCore)
+      .map(({ name, versions }) => ({
+        metadata: name === '' ? {} : { name },
+        versions: versions.map((it) => ({
+          version: it,
+          resources: this.#catalog.version(name, it).map(aggregatedEntry),
+          freshness: 'Current',
+        })),
+      }));
+    return new CachedDocument(
+      encode({
+        kind: 'APIGroupDiscoveryList',
+        apiVersion: `apidiscovery.k8s.io/${version}`,
+        metadata: {},
+        items,
+      }),
+      // Clients tell by these parameters which document they got.
+      `${json};g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
+    );
+  }
+}
+
+const encode = (value: JsonObject): Uint8Array => encoder.encode(`${JSON.stringify(value)}\n`);
+
+/** The aggregated form a client likes best, unless it likes plain JSON better. */
+function aggregatedVersion(accept: string | undefined): AggregatedVersion | undefined {
+  if (accept?.includes('apidiscovery.k8s.io') !== true) return undefined;
+  for (const { type, subtype, parameters } of clausesOf(accept)) {
+    const isJson =
+      (type === 'application' && (subtype === 'json' || subtype === '*')) || type === '*';
+    if (!isJson) continue;
+    const { g, v, as } = parameters;
+    if (g === undefined && v === undefined && as === undefined) return undefined;
+    const isKnown = g === 'apidiscovery.k8s.io' && as === 'APIGroupDiscoveryList';
+    if (isKnown && (v === 'v2' || v === 'v2beta1')) return v;
+  }
+  return undefined;
+}
+
+function groupOf(name: string, versions: readonly string[]): JsonObject {
+  const all = versions.map((version) => ({ groupVersion: `${name}/${version}`, version }));
+  return { name, versions: all, preferredVersion: all[0] };
+}
+
+/** By name; those of custom resources always as /status, /scale. */
+const subresourcesOf = ({ subresources, isCustom }: Resource): readonly Subresource[] => {
+  const all = Object.values(subresources);
+  return isCustom === true ? all : all.sort((a, b) => (a.name < b.name ? -1 : 1));
+};
+
+const writes: ReadonlySet<string> = new Set(['create', 'patch', 'update']);
+
+/** While its definition is being deleted, a custom resource is there to be read and removed. */
+const verbsOf = ({ verbs, definition }: Resource): string[] => {
+  const isGoing = definition?.()?.isTerminating === true;
+  return (isGoing ? verbs.filter((verb) => !writes.has(verb)) : [...verbs]).sort();
+};
+
+function resourceEntry(row: Resource): JsonObject {
+  return {
+    name: row.plural,
+    singularName: row.singular,
+    namespaced: row.scope === 'Namespaced',
+    kind: row.kind,
+    verbs: verbsOf(row),
+    ...(row.shortNames.length === 0 ? {} : { shortNames: [...row.shortNames] }),
+    ...(row.categories.length === 0 ? {} : { categories: [...row.categories] }),
+    ...(row.virtual ? {} : { storageVersionHash: storageVersionHash(row) }),
+  };
+}
+
+function subresourceEntry(row: Resource, { name, kind, verbs }: Subresource): JsonObject {
+  const isOwnGroup = kind.group === row.group && kind.version === row.version;
+  return {
+    name: `${row.plural}/${name}`,
+    singularName: '',
+    namespaced: row.scope === 'Namespaced',
+    ...(isOwnGroup ? {} : { group: kind.group, version: kind.version }),
+    kind: kind.kind,
+    verbs: subresourceVerbs(name, verbs),
+  };
+}
+
+function aggregatedEntry(row: Resource): JsonObject {
+  const subresources = subresourcesOf(row).map(({ name, kind, verbs }) => ({
+    subresource: name,
+    responseKind: { ...kind },
+    verbs: subresourceVerbs(name, verbs),
+  }));
+  return {
+    resource: row.plural,
+    responseKind: { group: row.group, version: row.version, kind: row.kind },
+    scope: row.scope,
+    singularResource: row.singular,
+    verbs: verbsOf(row),
+    ...(row.shortNames.length === 0 ? {} : { shortNames: [...row.shortNames] }),
+    ...(row.categories.length === 0 ? {} : { categories: [...row.categories] }),
+    ...(subresources.length === 0 ? {} : { subresources }),
+  };
+}
+
+/** A connection is opened with GET or POST; a proxy passes every method on. */
+const connectVerbs: Readonly<Record<string, readonly string[]>> = {
+  proxy: ['create', 'delete', 'get', 'patch', 'update'],
+};
+
+const subresourceVerbs = (name: string, verbs: Subresource['verbs']): string[] =>
+  verbs[0] === 'connect' ? [...(connectVerbs[name] ?? ['create', 'get'])] : [...verbs].sort();
+
+/** Changes when the stored form does: first 8 bytes of SHA-256 of `group/version/kind`, base64. */
+function storageVersionHash({ storage }: Resource): string {
+  const { group, version } = parseApiVersion(storage.apiVersion);
+  const digest = createHash('sha256').update(`${group}/${version}/${storage.kind}`).digest();
+  return digest.subarray(0, 8).toString('base64');
+}

@@ -1,0 +1,62 @@
+// Counts: what became of the requests of one flow schema in one priority level. Plain numbers, since every request counts here;
+// metrics.ts prints them.
+
+export type Refusal = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled';
+
+/** Upper bounds in seconds, as kube-apiserver's. */
+export const timeBuckets = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30];
+
+export class Times {
+  count = 0;
+  sumSeconds = 0;
+  /** Not cumulative; one more than there are bounds. */
+  readonly buckets: number[] = new Array<number>(timeBuckets.length + 1).fill(0);
+
+  add(ms: number): void {
+    const seconds = ms / 1000;
+    let at = 0;
+    while (at < timeBuckets.length && seconds > (timeBuckets[at] ?? 0)) at++;
+    this.buckets[at] = (this.buckets[at] ?? 0) + 1;
+    this.count++;
+    this.sumSeconds += seconds;
+  }
+}
+
+export class Counts {
+  readonly schema: string;
+  readonly level: string;
+  running = 0;
+  seatsUsed = 0;
+  waiting = 0;
+  seatsWaiting = 0;
+  dispatched = 0;
+  readonly refused: Record<Refusal, number> = {
+    ...{ 'queue-full': 0, 'concurrency-limit': 0, 'time-out': 0, cancelled: 0 },
+  };
+  readonly waits = new Times();
+  readonly vainWaits = new Times();
+  readonly runs = new Times();
+
+  constructor(schema: string, level: string) {
+    this.schema = schema;
+    this.level = level;
+  }
+
+  begin(seats: number, waitedMs: number): void {
+    this.dispatched++;
+    this.running++;
+    this.seatsUsed += seats;
+    this.waits.add(waitedMs);
+  }
+
+  end(seats: number, tookMs: number): void {
+    this.running--;
+    this.seatsUsed -= seats;
+    this.runs.add(tookMs);
+  }
+
+  refuse(why: Refusal, waitedMs: number): void {
+    this.refused[why]++;
+    this.vainWaits.add(waitedMs);
+  }
+}

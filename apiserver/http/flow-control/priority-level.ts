@@ -1,0 +1,249 @@
+// Level: one priority level at work. Who finds no seat waits in a queue of his flow, and the queue whose flow has had the least so far
+// goes next: each has a clock that advances by the seat time that it uses, and starts no earlier than the last one served
+// (start-time fair queueing). A queue that has nothing running need not wait for a seat with a small request.
+import type { Counts } from './counters.js';
+import type { Asked, FlowSchema } from './flow-schema.js';
+import type { LevelPlan, LevelShape } from './priority-level-config.js';
+import type { Holder, SeatLimits, SeatPool } from './seat-pool.js';
+
+export interface Flow {
+  readonly schema: FlowSchema;
+  readonly distinguisher: string;
+  /** Places of its queues in the level. */
+  readonly hand: readonly number[];
+  readonly counts: Counts;
+}
+
+export interface Queue {
+  readonly index: number;
+  readonly waiting: Ticket[];
+  running: number;
+  seatsUsed: number;
+  /** When those that run have begun, summed up over their seats. */
+  beganMs: number;
+  /** In milliseconds of one seat: when its next request would begin. */
+  clockMs: number;
+}
+
+/** A request on its way through a level. */
+export interface Ticket {
+  readonly level: Level;
+  readonly flow: Flow;
+  readonly seats: number;
+  readonly asked: Asked;
+  /** Undefined: it was neither queued nor did it need a seat. */
+  readonly queue: Queue | undefined;
+  /** Monotonic, as all times here. */
+  readonly arrivedMs: number;
+  state: 'waiting' | 'running' | 'over';
+  startedMs: number;
+  /** It has a place, but no seat of the pool. */
+  isBeside: boolean;
+  /** Its place in the list of all. */
+  slot: number;
+  /** Of who waits. */
+  wake: (() => void) | undefined;
+}
+
+/** What a request is taken to need until it has ended. */
+const expectedMs = 3;
+
+export class Level implements Holder {
+  readonly name: string;
+  readonly isExempt: boolean;
+  readonly #pool: SeatPool;
+  uid: string | undefined;
+  limits: SeatLimits = { nominal: 0, lower: 0, upper: 0 };
+  shape: LevelShape = { queues: 0, handSize: 0, queueLengthMax: 0 };
+  /** Its object is gone; it only finishes what it has. */
+  isEnding = false;
+  seatsUsed = 0;
+  waiting = 0;
+  running = 0;
+  /** Small requests that did not wait for a seat. */
+  #beside = 0;
+  #clockMs = 0;
+  /** By index; made when they are first used, since a level may have millions. */
+  #queues = new Map<number, Queue>();
+  #queuesMax = 1000;
+  readonly #filled = new Set<Queue>();
+
+  constructor(name: string, isExempt: boolean, pool: SeatPool) {
+    this.name = name;
+    this.isExempt = isExempt;
+    this.#pool = pool;
+  }
+
+  /** Those that somebody has used. */
+  get queues(): readonly Queue[] {
+    return [...this.#queues.values()];
+  }
+
+  get isIdle(): boolean {
+    return this.waiting === 0 && this.running === 0;
+  }
+
+  get hasLess(): boolean {
+    return this.seatsUsed < this.limits.nominal;
+  }
+
+  /** Who waits in a queue of before goes on waiting there. */
+  adopt({ uid, limits, shape }: LevelPlan): void {
+    if (shape.queues !== this.shape.queues) this.#queues = new Map();
+    this.uid = uid;
+    this.limits = limits;
+    this.shape = shape;
+  }
+
+  /** What it has goes on to its end, and the others may have all of its seats. */
+  end(): void {
+    this.isEnding = true;
+    this.limits = { ...this.limits, lower: 0 };
+  }
+
+  /** Running or waiting; over: refused. */
+  enter(flow: Flow, seats: number, asked: Asked, nowMs: number): Ticket {
+    const queue = this.#queueOf(flow);
+    const ticket: Ticket = {
+      ...{ level: this, flow, seats, asked, queue },
+      arrivedMs: nowMs,
+      startedMs: nowMs,
+      state: 'waiting',
+      isBeside: false,
+      slot: 0,
+      wake: undefined,
+    };
+    if (this.#mayBegin(ticket)) this.#run(ticket, nowMs);
+    else if (queue === undefined) this.#refuse(ticket, 'concurrency-limit');
+    else if (queue.waiting.length >= this.shape.queueLengthMax) this.#refuse(ticket, 'queue-full');
+    else {
+      queue.waiting.push(ticket);
+      this.#filled.add(queue);
+      this.waiting++;
+      flow.counts.waiting++;
+      flow.counts.seatsWaiting += seats;
+    }
+    return ticket;
+  }
+
+  /** It is done, has waited too long, or its client has gone. `extraMs`: seat time that it has cost others. */
+  leave(ticket: Ticket, nowMs: number, why: 'time-out' | 'cancelled', extraMs = 0): void {
+    const { state, queue, seats, flow } = ticket;
+    ticket.state = 'over';
+    if (state === 'running') {
+      this.running--;
+      if (ticket.isBeside) this.#beside--;
+      else if (!this.isExempt) this.#pool.give(this, seats);
+      flow.counts.end(seats, nowMs - ticket.startedMs);
+      if (queue === undefined) return;
+      queue.running--;
+      queue.seatsUsed -= seats;
+      queue.beganMs -= ticket.startedMs * seats;
+      queue.clockMs += (nowMs - ticket.startedMs - expectedMs) * seats + extraMs;
+      const [next] = queue.waiting;
+      if (next !== undefined && this.#mayGoBeside(next)) this.#call(next, nowMs);
+    } else if (state === 'waiting') {
+      this.#takeOut(ticket);
+      flow.counts.refuse(why, nowMs - ticket.arrivedMs);
+    }
+  }
+
+  /** Begins what there are seats for now. */
+  dispatch(nowMs: number): void {
+    while (this.waiting > 0) {
+      const next = this.#next(nowMs);
+      if (next === undefined || !this.#pool.take(this, next.seats)) return;
+      this.#call(next, nowMs);
+    }
+  }
+
+  /** Somebody who waits. */
+  #call(ticket: Ticket, nowMs: number): void {
+    this.#takeOut(ticket);
+    this.#run(ticket, nowMs);
+    ticket.wake?.();
+  }
+
+  #mayBegin(ticket: Ticket): boolean {
+    if (this.isExempt) return true;
+    if (this.waiting === 0 && this.#pool.take(this, ticket.seats)) return true;
+    return ticket.queue?.waiting.length === 0 && this.#mayGoBeside(ticket);
+  }
+
+  #mayGoBeside(ticket: Ticket): boolean {
+    const { queue, seats } = ticket;
+    if (queue === undefined || queue.running > 0 || seats > 1) return false;
+    if (this.#beside >= this.limits.nominal) return false;
+    this.#beside++;
+    ticket.isBeside = true;
+    return true;
+  }
+
+  #run(ticket: Ticket, nowMs: number): void {
+    const { queue, seats, flow } = ticket;
+    ticket.state = 'running';
+    ticket.startedMs = nowMs;
+    this.running++;
+    flow.counts.begin(seats, nowMs - ticket.arrivedMs);
+    if (queue === undefined) return;
+    this.#clockMs = Math.max(this.#clockMs, queue.clockMs);
+    queue.clockMs = this.#clockMs + expectedMs * seats;
+    queue.running++;
+    queue.seatsUsed += seats;
+    queue.beganMs += nowMs * seats;
+  }
+
+  #refuse(ticket: Ticket, why: 'queue-full' | 'concurrency-limit'): void {
+    ticket.state = 'over';
+    ticket.flow.counts.refuse(why, 0);
+  }
+
+  #takeOut(ticket: Ticket): void {
+    const { queue, flow, seats } = ticket;
+    if (queue === undefined) return;
+    queue.waiting.splice(queue.waiting.indexOf(ticket), 1);
+    if (queue.waiting.length === 0) this.#filled.delete(queue);
+    this.waiting--;
+    flow.counts.waiting--;
+    flow.counts.seatsWaiting -= seats;
+  }
+
+  #next(nowMs: number): Ticket | undefined {
+    let first: Queue | undefined;
+    for (const queue of this.#filled)
+      if (first === undefined || clockAt(queue, nowMs) < clockAt(first, nowMs)) first = queue;
+    return first?.waiting[0];
+  }
+
+  #open(index: number): Queue {
+    if (this.#queues.size >= this.#queuesMax) {
+      for (const [other, queue] of this.#queues) if (isUnused(queue)) this.#queues.delete(other);
+      this.#queuesMax = Math.max(1000, this.#queues.size * 2);
+    }
+    const queue = { index, waiting: [], running: 0, seatsUsed: 0, beganMs: 0, clockMs: 0 };
+    this.#queues.set(index, queue);
+    return queue;
+  }
+
+  /** The one with the least in it. */
+  #queueOf({ hand }: Flow): Queue | undefined {
+    let found: Queue | undefined;
+    for (const index of hand) {
+      const queue = this.#queues.get(index) ?? this.#open(index);
+      if (isUnused(queue)) return queue;
+      if (found === undefined || isEmptier(queue, found)) found = queue;
+    }
+    return found;
+  }
+}
+
+/** What runs counts for as long as it has run: some requests go on for a minute. */
+const clockAt = ({ clockMs, seatsUsed, beganMs }: Queue, nowMs: number): number =>
+  clockMs + Math.max(0, (nowMs - expectedMs) * seatsUsed - beganMs);
+
+const isUnused = ({ running, waiting }: Queue): boolean => running + waiting.length === 0;
+
+const isEmptier = (a: Queue, b: Queue): boolean =>
+  a.waiting.length === b.waiting.length
+    ? a.seatsUsed < b.seatsUsed
+    : a.waiting.length < b.waiting.length;

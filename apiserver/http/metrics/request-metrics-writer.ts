@@ -1,0 +1,48 @@
+// The two families of /metrics that grow with what clients ask for, written in pieces as the reader takes them: after all
+// kinds were used in every way they are 4 MB, which in one piece would hold up everybody else.
+import { ChunkBuilder } from '../response/chunk-builder.js';
+import {
+  durationBuckets,
+  type RequestMetrics,
+  type RequestSeries,
+} from '../filters/request-metrics.js';
+
+const total = 'apiserver_request_total';
+const duration = 'apiserver_request_duration_seconds';
+
+/** `rest`: the other families, printed. */
+export function* metricsPage(rest: string, { series }: RequestMetrics): Generator<Uint8Array> {
+  const builder = new ChunkBuilder();
+  builder.text(rest);
+  builder.text(
+    `# HELP ${total} Requests answered, by what they asked for and the answer's code.\n# TYPE ${total} counter\n`,
+  );
+  const all = [...series];
+  for (const { labels, countByCode } of all) {
+    for (const [code, count] of countByCode) {
+      builder.text(`${total}{code="${code}",${labels}} ${count}\n`);
+    }
+    if (builder.isFull) yield builder.take();
+  }
+  builder.text(
+    `\n# HELP ${duration} Time from the first byte of a request to the last of its response.\n# TYPE ${duration} histogram\n`,
+  );
+  for (const each of all) {
+    builder.text(histogramOf(each));
+    if (builder.isFull) yield builder.take();
+  }
+  yield builder.take();
+}
+
+function histogramOf({ labels, count, sumSeconds, buckets }: RequestSeries): string {
+  let below = 0;
+  const lines = durationBuckets.map((bound, at) => {
+    below += buckets[at] ?? 0;
+    return `${duration}_bucket{${labels},le="${bound}"} ${below}\n`;
+  });
+  return (
+    lines.join('') +
+    `${duration}_bucket{${labels},le="+Inf"} ${count}\n` +
+    `${duration}_sum{${labels}} ${sumSeconds}\n${duration}_count{${labels}} ${count}\n`
+  );
+}

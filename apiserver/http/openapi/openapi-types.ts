@@ -1,0 +1,238 @@
+// Types for the OpenAPI documents: which definitions a group needs, and each definition in the words of
+// OpenAPI 2 or 3, with descriptions. Our own bookkeeping (`x-markers`) stays inside.
+import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { listTexts, type Descriptions } from '../../schema/field-descriptions.js';
+import type { Resource, SchemaName } from '../../kinds/resource.js';
+import { refName, refTo, type TypeRegistry } from '../../schema/type-registry.js';
+import type { Pace } from './document-builder.js';
+import { publishedType } from './openapi-crd.js';
+import { listSchema } from './openapi-operations.js';
+
+export type Dialect = 'v2' | 'v3';
+
+type Node = Readonly<Record<string, unknown>>;
+type MutableNode = Record<string, unknown>;
+
+const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
+const groupVersionKind = 'x-kubernetes-group-version-kind';
+const selectableFields = 'x-kubernetes-selectable-fields';
+
+const alwaysThere: readonly SchemaName[] = [
+  `${meta}.DeleteOptions`,
+  `${meta}.ListMeta`,
+  `${meta}.ObjectMeta`,
+  `${meta}.Patch`,
+  `${meta}.Status`,
+  `${meta}.WatchEvent`,
+];
+
+/** Definitions the rows use, directly or through others, by name. */
+export async function definitionsFor(
+  rows: readonly Resource[],
+  types: TypeRegistry,
+  pace: Pace,
+): Promise<ReadonlyMap<SchemaName, SchemaNode>> {
+  const found = new Map<SchemaName, SchemaNode>();
+  let visited = 0;
+  const visitName = (name: SchemaName): void => {
+    if (found.has(name) || !types.has(name)) return;
+    const node = publishedType(name, types);
+    found.set(name, node);
+    visit(node);
+  };
+  const visit = (node: SchemaNode): void => {
+    visited += 1;
+    const name = refName(node);
+    if (name !== undefined) visitName(name);
+    for (const child of childrenOf(node)) visit(child);
+  };
+  alwaysThere.forEach(visitName);
+  for (const row of rows) {
+    visitName(row.schema);
+    for (const { schema } of Object.values(row.subresources))
+      if (schema !== undefined) visitName(schema);
+    const list = listSchema(row);
+    if (row.verbs.includes('list')) {
+      if (types.has(list)) visitName(list);
+      else found.set(list, listNode(row, found.get(row.schema)));
+    }
+    await pace.spend(visited * nodeBytes);
+    visited = 0;
+  }
+  return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** What visiting a node costs, in bytes written. */
+const nodeBytes = 32;
+
+function* childrenOf(node: SchemaNode): Iterable<SchemaNode> {
+  yield* Object.values(node.properties ?? {});
+  if (node.items !== undefined) yield node.items;
+  if (typeof node.additionalProperties === 'object') yield node.additionalProperties;
+}
+
+/** Custom resources come without a definition of their list. */
+function listNode(row: Resource, type: SchemaNode | undefined): SchemaNode {
+  const { group, version, kind, listKind, plural, schema } = row;
+  const selectable = type?.[selectableFields];
+  return {
+    description: listTexts.type(listKind, kind),
+    type: 'object',
+    required: ['items'],
+    properties: {
+      apiVersion: { type: 'string' },
+      items: { description: listTexts.items(plural), type: 'array', items: refTo(schema) },
+      kind: { type: 'string' },
+      metadata: { description: listTexts.metadata, ...refTo(`${meta}.ListMeta`) },
+    },
+    'x-kubernetes-group-version-kind': [{ group, version, kind: listKind }],
+    ...(selectable === undefined ? {} : { [selectableFields]: selectable }),
+  };
+}
+
+/** Types whose JSON is of two kinds; only version 3 has words for that. */
+const unions: Readonly<Record<SchemaName, Node>> = {
+  'io.k8s.apimachinery.pkg.util.intstr.IntOrString': {
+    format: 'int-or-string',
+    oneOf: [{ type: 'integer' }, { type: 'string' }],
+  },
+  'io.k8s.apimachinery.pkg.api.resource.Quantity': {
+    oneOf: [{ type: 'string' }, { type: 'number' }],
+  },
+};
+
+/** What a custom resource's `x-kubernetes-int-or-string` stands for, where its schema does not say it itself. */
+const intOrString: readonly Node[] = [{ type: 'integer' }, { type: 'string' }];
+
+const isBareIntOrString = (node: SchemaNode): boolean =>
+  node['x-kubernetes-int-or-string'] === true &&
+  !('anyOf' in node) &&
+  !(Array.isArray(node['allOf']) && node['allOf'].some((it: SchemaNode) => 'anyOf' in it));
+
+/** The text of a field whose schema has none. */
+type FieldText = (field: string) => string | undefined;
+
+export class TypeWriter {
+  readonly #dialect: Dialect;
+  readonly #types: TypeRegistry;
+  readonly #descriptions: Descriptions;
+  readonly #customText: FieldText;
+
+  constructor(dialect: Dialect, types: TypeRegistry, descriptions: Descriptions) {
+    this.#dialect = dialect;
+    this.#types = types;
+    this.#descriptions = descriptions;
+    this.#customText = (field) => descriptions.ofCustomField(field);
+  }
+
+  ref(name: SchemaName): Node {
+    return {
+      $ref: `${this.#dialect === 'v3' ? '#/components/schemas/' : '#/definitions/'}${name}`,
+    };
+  }
+
+  definition(name: SchemaName, node: SchemaNode): Node {
+    if (!this.#types.isBuiltIn(name)) return this.#customDefinition(node);
+    const text = this.#descriptions.ofType(name);
+    const union = this.#dialect === 'v3' ? unions[name] : undefined;
+    return {
+      ...(text === undefined ? {} : { description: text }),
+      ...(union ?? this.#node(node, (field) => this.#descriptions.ofField(name, field))),
+    };
+  }
+
+  /** Version 2 clients refuse whatever is not listed: an open object lists nothing, not even its metadata. */
+  #customDefinition(node: SchemaNode): Node {
+    if (this.#dialect === 'v3' || !isOpen(node)) return this.#node(node, this.#customText);
+    const kept = [groupVersionKind, selectableFields].filter((keyword) => keyword in node);
+    return { type: 'object', ...Object.fromEntries(kept.map((it) => [it, node[it]])) };
+  }
+
+  #node(node: SchemaNode, fieldText?: FieldText): Node {
+    const name = refName(node);
+    const result: MutableNode = {};
+    for (const [keyword, value] of Object.entries(node))
+      if (this.#keeps(keyword, node)) result[keyword] = value;
+    if (name !== undefined) return this.#reference(name, result);
+    const { properties, items, additionalProperties } = node;
+    if (properties !== undefined && 'properties' in result) {
+      const isResource = node['x-kubernetes-embedded-resource'] === true;
+      const text = isResource ? this.#customText : fieldText;
+      result['properties'] = this.#properties(properties, text);
+      if (this.#dialect === 'v2') withoutNullable(result, properties);
+    }
+    if (items !== undefined && 'items' in result) result['items'] = this.#node(items);
+    if (typeof additionalProperties === 'object' && 'additionalProperties' in result)
+      result['additionalProperties'] = this.#node(additionalProperties);
+    if (this.#dialect === 'v3' && isBareIntOrString(node)) result['anyOf'] = intOrString;
+    return result;
+  }
+
+  #properties(
+    properties: NonNullable<SchemaNode['properties']>,
+    textOf: FieldText = () => undefined,
+  ): Node {
+    const made = Object.entries(properties).map(([field, child]) => {
+      const node = this.#node(child);
+      const text = 'description' in node ? undefined : textOf(field);
+      return [field, text === undefined ? node : this.#described(node, text)] as const;
+    });
+    return Object.fromEntries(made);
+  }
+
+  /** Version 3 ignores what stands beside `$ref`, so the reference moves into allOf. */
+  #described(node: Node, description: string): Node {
+    if (this.#dialect === 'v2' || !('$ref' in node)) return { description, ...node };
+    return { description, allOf: [node] };
+  }
+
+  #reference(name: SchemaName, beside: MutableNode): Node {
+    const ref = this.ref(name);
+    delete beside['$ref'];
+    if (Object.keys(beside).length === 0) return ref;
+    return this.#dialect === 'v2' ? { ...beside, ...ref } : { ...beside, allOf: [ref] };
+  }
+
+  #keeps(keyword: string, node: SchemaNode): boolean {
+    if (keyword === 'x-markers') return false;
+    if (this.#dialect === 'v3') return true;
+    if (onlyInV3.has(keyword)) return false;
+    // Version 2 clients take listed properties for all there are.
+    return !(isOpen(node) && openDrops.has(keyword));
+  }
+}
+
+/** Version 2 has no null: a field that may be null counts as missing to its clients when it is. */
+function withoutNullable(
+  result: MutableNode,
+  properties: NonNullable<SchemaNode['properties']>,
+): void {
+  const required = result['required'];
+  if (!Array.isArray(required)) return;
+  const left = required.filter((field: string) => properties[field]?.['nullable'] !== true);
+  if (left.length === required.length) return;
+  if (left.length > 0) result['required'] = left;
+  else delete result['required'];
+}
+
+/** Takes what version 2 has no words for: members of any name, or null. */
+const isOpen = (node: SchemaNode): boolean =>
+  node['x-kubernetes-preserve-unknown-fields'] === true || node['nullable'] === true;
+
+const onlyInV3 = new Set([
+  'default',
+  'nullable',
+  'oneOf',
+  'anyOf',
+  'allOf',
+  'not',
+  'x-kubernetes-validations',
+]);
+const openDrops = new Set([
+  'additionalProperties',
+  'enum',
+  'items',
+  'properties',
+  'required',
+  'type',
+]);

@@ -1,0 +1,265 @@
+// /openapi/v3: an index of links, one a group version, and the document behind each. A link carries the
+// document's hash, so clients keep documents for ever and ask again only for those that changed.
+import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import type { Catalog } from '../../kinds/resource-registry.js';
+import type { Descriptions } from '../../schema/field-descriptions.js';
+import type { Resource, SchemaName } from '../../kinds/resource.js';
+import type { TypeRegistry } from '../../schema/type-registry.js';
+import { CachedDocument, type DocumentReply, type DocumentRequest } from '../response/cached-document.js';
+import { DocumentBuilder, Pace, unlessFailed } from './document-builder.js';
+import {
+  pathsOf,
+  rootOf,
+  type ApiPath,
+  type Operation,
+  type OperationBody,
+} from './openapi-operations.js';
+import type { Parameter } from './openapi-parameters.js';
+import { definitionsFor, TypeWriter } from './openapi-types.js';
+
+const json = 'application/json';
+const encoder = new TextEncoder();
+
+const linkOf = (root: string, { hash }: CachedDocument): string =>
+  `/openapi/v3${root}?hash=${hash}`;
+
+interface VersionDocument {
+  readonly rows: readonly Resource[];
+  readonly definitions: ReadonlyMap<SchemaName, SchemaNode>;
+  readonly document: CachedDocument;
+}
+
+interface Known {
+  /** The catalog's generation for which it is right. */
+  readonly generation: number;
+  readonly made: Promise<VersionDocument>;
+}
+
+export class OpenApiV3 {
+  readonly #catalog: Catalog;
+  readonly #types: TypeRegistry;
+  readonly #writer: TypeWriter;
+  readonly #version: string;
+  readonly #documents = new Map<string, Known>();
+  readonly #schemaTexts = new WeakMap<SchemaNode, string>();
+  readonly #parameterTexts = new WeakMap<readonly Parameter[], string>();
+  #index: Promise<CachedDocument> | undefined;
+  #generation = -1;
+
+  /** `version` is the server's, as in /version's gitVersion. */
+  constructor(catalog: Catalog, types: TypeRegistry, descriptions: Descriptions, version: string) {
+    this.#catalog = catalog;
+    this.#types = types;
+    this.#writer = new TypeWriter('v3', types, descriptions);
+    this.#version = version;
+  }
+
+  /** `path` is /openapi/v3, /openapi/v3/api/v1 or /openapi/v3/apis/G/V; `hash` its query parameter. Undefined: 404. */
+  async answer(
+    path: string,
+    hash: string | null,
+    request: DocumentRequest,
+  ): Promise<DocumentReply | undefined> {
+    this.#refresh();
+    const page = path.replace(/\/$/, '').slice('/openapi/v3'.length);
+    if (page === '') return (await this.#currentIndex()).replyTagged(request);
+    const version = this.#catalog
+      .groups()
+      .flatMap(({ name, versions }) => versions.map((it) => ({ group: name, version: it })))
+      .find(({ group, version: it }) => rootOf(group, it) === page);
+    if (version === undefined) return undefined;
+    const document = await this.#documentOf(version.group, version.version);
+    if (hash === null || hash === '') {
+      await document.prepare(request);
+      return document.replyTagged(request, { 'Cache-Control': 'no-cache, private' });
+    }
+    if (hash !== document.hash) return document.movedTo(linkOf(page, document));
+    // The link of the index is for this content only: it may be kept for a year.
+    await document.prepare(request);
+    const headers = { 'Cache-Control': 'public, immutable', Expires: expiresFar };
+    return document.replyTagged(request, headers);
+  }
+
+  #refresh(): void {
+    if (this.#generation === this.#catalog.generation) return;
+    this.#generation = this.#catalog.generation;
+    this.#index = undefined;
+    const served = new Set(
+      this.#catalog
+        .groups()
+        .flatMap(({ name, versions }) => versions.map((it) => rootOf(name, it))),
+    );
+    for (const root of this.#documents.keys()) if (!served.has(root)) this.#documents.delete(root);
+  }
+
+  #currentIndex(): Promise<CachedDocument> {
+    if (this.#index !== undefined) return this.#index;
+    const made = this.#makeIndex();
+    this.#index = made;
+    return unlessFailed(made, () => {
+      if (this.#index === made) this.#index = undefined;
+    });
+  }
+
+  async #makeIndex(): Promise<CachedDocument> {
+    const paths: Record<string, unknown> = {};
+    for (const { name, versions } of this.#catalog.groups())
+      for (const version of versions) {
+        const root = rootOf(name, version);
+        const document = await this.#documentOf(name, version);
+        paths[root.slice(1)] = { serverRelativeURL: linkOf(root, document) };
+      }
+    return new CachedDocument(encoder.encode(JSON.stringify({ paths })), json);
+  }
+
+  async #documentOf(group: string, version: string): Promise<CachedDocument> {
+    const root = rootOf(group, version);
+    let known = this.#documents.get(root);
+    if (known?.generation !== this.#generation) {
+      const made = this.#make(this.#catalog.version(group, version), known?.made);
+      const fresh = { generation: this.#generation, made };
+      this.#documents.set(root, fresh);
+      known = fresh;
+      void unlessFailed(made, () => {
+        if (this.#documents.get(root) === fresh) this.#documents.delete(root);
+      });
+    }
+    return (await known.made).document;
+  }
+
+  /** Made anew only when a row or a type of the group changed, not with each change of the catalog. */
+  async #make(
+    rows: readonly Resource[],
+    before: Promise<VersionDocument> | undefined,
+  ): Promise<VersionDocument> {
+    const pace = new Pace();
+    const known = await before?.catch(() => undefined);
+    const definitions = await definitionsFor(rows, this.#types, pace);
+    const isUnchanged = known !== undefined && isSame(known, rows, definitions);
+    const document = isUnchanged ? known.document : await this.#write(rows, definitions, pace);
+    return { rows, definitions, document };
+  }
+
+  /** Put together from text: the same types and parameters come in many documents. */
+  async #write(
+    rows: readonly Resource[],
+    definitions: ReadonlyMap<SchemaName, SchemaNode>,
+    pace: Pace,
+  ): Promise<CachedDocument> {
+    const out = new DocumentBuilder(pace);
+    const info = JSON.stringify({ title: 'Kubernetes', version: this.#version });
+    await out.add(`{"openapi":"3.0.0","info":${info},"paths":{`);
+    await out.members(this.#paths(rows));
+    await out.add('},"components":{"schemas":{');
+    await out.members(this.#schemas(definitions));
+    await out.add(`},"securitySchemes":${security}}}`);
+    return out.finish(json);
+  }
+
+  *#paths(rows: readonly Resource[]): Iterable<readonly [string, string]> {
+    for (const row of rows)
+      for (const path of pathsOf([row])) yield [path.path, this.#pathJson(path)];
+  }
+
+  *#schemas(definitions: ReadonlyMap<SchemaName, SchemaNode>): Iterable<readonly [string, string]> {
+    for (const [name, node] of definitions) yield [name, this.#schemaJson(name, node)];
+  }
+
+  #schemaJson(name: SchemaName, node: SchemaNode): string {
+    let text = this.#schemaTexts.get(node);
+    if (text === undefined) {
+      text = JSON.stringify(this.#writer.definition(name, node));
+      this.#schemaTexts.set(node, text);
+    }
+    return text;
+  }
+
+  #pathJson({ parameters, operations }: ApiPath): string {
+    const members = operations.map((it) => `"${it.method}":${this.#operationJson(it)}`);
+    return `{${members.join(',')},"parameters":${this.#parametersJson(parameters)}}`;
+  }
+
+  #parametersJson(parameters: readonly Parameter[]): string {
+    let text = this.#parameterTexts.get(parameters);
+    if (text === undefined) {
+      text = JSON.stringify(parameters.map(parameterOf));
+      this.#parameterTexts.set(parameters, text);
+    }
+    return text;
+  }
+
+  #operationJson(operation: Operation): string {
+    const { tag, description, id, parameters, body, codes, action, kind } = operation;
+    const responses = codes.map((code) => [code, this.#response(operation, code)] as const);
+    const rest = JSON.stringify({
+      tags: [tag],
+      description,
+      operationId: id,
+      ...(body === undefined ? {} : { requestBody: this.#body(body) }),
+      responses: {
+        ...Object.fromEntries(responses),
+        '401': { description: 'Unauthorized' },
+      },
+      'x-kubernetes-action': action,
+      'x-kubernetes-group-version-kind': kind,
+    });
+    if (parameters.length === 0) return rest;
+    return `${rest.slice(0, -1)},"parameters":${this.#parametersJson(parameters)}}`;
+  }
+
+  #body({ schema, isRequired, mediaTypes }: OperationBody): object {
+    const content = { schema: this.#writer.ref(schema) };
+    return {
+      content: Object.fromEntries(mediaTypes.map((type) => [type, content])),
+      ...(isRequired ? { required: true } : {}),
+    };
+  }
+
+  #response({ answer, action }: Operation, code: number): object {
+    const description = describeCode(code);
+    if (answer === undefined)
+      return { description, content: { '*/*': { schema: { type: 'string' } } } };
+    const content = { schema: this.#writer.ref(answer) };
+    const mediaTypes = action === 'list' ? [...answerTypes, `${json};stream=watch`] : answerTypes;
+    return { description, content: Object.fromEntries(mediaTypes.map((type) => [type, content])) };
+  }
+}
+
+const security = JSON.stringify({
+  BearerToken: {
+    type: 'apiKey',
+    description: 'Bearer Token authentication',
+    name: 'authorization',
+    in: 'header',
+  },
+});
+
+const expiresFar = 'Fri, 31 Dec 2100 23:59:59 GMT';
+
+const answerTypes = [json, 'application/yaml'];
+
+const codeNames: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 202: 'Accepted' };
+
+export const describeCode = (code: number): string => codeNames[code] ?? '';
+
+const parameterOf = ({ name, in: where, type, description }: Parameter): object => ({
+  name,
+  in: where,
+  description,
+  ...(where === 'path' ? { required: true } : {}),
+  schema: { type, uniqueItems: true },
+});
+
+function isSame(
+  known: VersionDocument,
+  rows: readonly Resource[],
+  definitions: ReadonlyMap<SchemaName, SchemaNode>,
+): boolean {
+  if (known.rows.length !== rows.length || known.definitions.size !== definitions.size)
+    return false;
+  if (rows.some((row, index) => row !== known.rows[index])) return false;
+  // A list made for a custom resource is a new object each time; its row has been compared already.
+  return [...definitions].every(
+    ([name, node]) => known.definitions.get(name) === node || name.endsWith('List'),
+  );
+}

@@ -1,0 +1,144 @@
+// Negotiation of the answer's form from Accept (apiserver's negotiation package over goautoneg): clauses in
+// order of q, the first one that can be served wins, none is 406. What a resource does not offer, such as custom
+// resources in protobuf, falls through to the next clause.
+import { notAcceptable } from '../../apimachinery/api-error.js';
+import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
+
+export type Format = 'json' | 'yaml' | 'protobuf';
+
+/** What an object or list is turned into before it is written. */
+export type Transform = 'Table' | 'PartialObjectMetadata' | 'PartialObjectMetadataList';
+
+export interface MediaChoice {
+  readonly format: Format;
+  /** Undefined: the object itself. */
+  readonly as: Transform | undefined;
+  /** Version of meta.k8s.io the transformed object carries. */
+  readonly version: 'v1' | 'v1beta1';
+  readonly pretty: boolean;
+}
+
+/** What a resource has beside its objects in JSON and YAML, and the metadata of them in every format. */
+export interface Offers {
+  readonly tables: boolean;
+  readonly protobuf: boolean;
+}
+
+interface Clause {
+  readonly type: string;
+  readonly subtype: string;
+  readonly q: number;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+const servable = ['application/json', 'application/yaml', protobufMediaType];
+const plainJson: MediaChoice = { format: 'json', as: undefined, version: 'v1', pretty: false };
+const acceptBytesMax = 4096;
+
+/** Clients send one of a few headers over and over. */
+const choicesKept = 256;
+
+export class Negotiator {
+  readonly #choices = new Map<string, MediaChoice | undefined>();
+
+  /** Throws 406. */
+  choose(accept: string | undefined, offers: Offers): MediaChoice {
+    if (accept === undefined || accept === '' || accept === 'application/json') return plainJson;
+    const key = `${offers.tables ? 't' : ''}${offers.protobuf ? 'p' : ''} ${accept}`;
+    let choice = this.#choices.get(key);
+    if (choice === undefined && !this.#choices.has(key)) {
+      choice = negotiate(accept, offers);
+      if (this.#choices.size >= choicesKept) this.#choices.clear();
+      if (accept.length <= acceptBytesMax) this.#choices.set(key, choice);
+    }
+    if (choice === undefined) throw notAcceptable(servable);
+    return choice;
+  }
+}
+
+export function negotiate(
+  accept: string,
+  offers: Offers,
+  isMeant: (clause: Clause) => boolean = () => true,
+): MediaChoice | undefined {
+  for (const clause of clausesOf(accept).filter(isMeant)) {
+    const format = formatOf(clause);
+    const choice = format && choiceOf(clause, format, offers);
+    if (choice) return choice;
+  }
+  return undefined;
+}
+
+/** Errors must get through: what cannot be negotiated is JSON. They are no table, and have no metadata to ask for. */
+export function negotiateStatus(accept: string | undefined): Format {
+  if (accept === undefined || !/yaml|protobuf/i.test(accept)) return 'json';
+  return negotiate(accept, { tables: false, protobuf: true }, isPlainClause)?.format ?? 'json';
+}
+
+const isPlainClause = ({ parameters: { as, g, v } }: Clause): boolean =>
+  as === undefined && g === undefined && v === undefined;
+
+/** By q, then types before wildcards, else as sent. */
+export function clausesOf(accept: string): Clause[] {
+  const clauses = accept
+    .split(',')
+    .map(parseClause)
+    .filter((clause) => clause !== undefined);
+  const rank = (clause: Clause): number =>
+    (clause.type === '*' ? 2 : 0) + (clause.subtype === '*' ? 1 : 0);
+  return clauses.sort((a, b) => b.q - a.q || rank(a) - rank(b));
+}
+
+function parseClause(text: string): Clause | undefined {
+  const [range = '', ...rest] = text.split(';').map((part) => part.trim());
+  const [type = '', subtype = ''] = range.toLowerCase().split('/');
+  if (type === '') return undefined;
+  const parameters: Record<string, string> = {};
+  let q = 1;
+  for (const part of rest) {
+    const equals = part.indexOf('=');
+    const name = (equals < 0 ? part : part.slice(0, equals)).trim().toLowerCase();
+    const value =
+      equals < 0
+        ? ''
+        : part
+            .slice(equals + 1)
+            .trim()
+            .replace(/^"(.*)"$/, '$1');
+    if (name === 'q') q = Number.isNaN(Number(value)) ? 1 : Number(value);
+    else if (name !== '' && name !== '__proto__') parameters[name] = value;
+  }
+  return { type, subtype: subtype === '' ? '*' : subtype, q, parameters };
+}
+
+function formatOf({ type, subtype }: Clause): Format | undefined {
+  if (type === '*' || (type === 'application' && subtype === '*')) return 'json';
+  if (type !== 'application') return undefined;
+  if (subtype === 'json') return 'json';
+  if (subtype === 'vnd.kubernetes.protobuf') return 'protobuf';
+  return subtype === 'yaml' || subtype === 'x-yaml' ? 'yaml' : undefined;
+}
+
+function choiceOf(
+  clause: Clause,
+  format: Format,
+  { tables, protobuf }: Offers,
+): MediaChoice | undefined {
+  const { as, g, v, pretty, stream } = clause.parameters;
+  if (stream !== undefined && stream !== '' && stream !== 'watch') return undefined;
+  const base = { format, pretty: pretty === '1' };
+  if (as === undefined && g === undefined && v === undefined) {
+    if (format === 'protobuf' && !protobuf) return undefined;
+    return { ...base, as: undefined, version: 'v1' };
+  }
+  if (g !== 'meta.k8s.io' || (v !== 'v1' && v !== 'v1beta1')) return undefined;
+  switch (as) {
+    case 'Table':
+      return tables && format !== 'protobuf' ? { ...base, as, version: v } : undefined;
+    case 'PartialObjectMetadata':
+    case 'PartialObjectMetadataList':
+      return { ...base, as, version: v };
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,224 @@
+// Server-side printing: one object, a list or a watch event as a meta.k8s.io Table. Rows are made from the
+// entries' finished JSON; that JSON itself goes into the answer when whole objects are asked for.
+import { badRequest } from '../../apimachinery/api-error.js';
+import { parseOwnJson, stringifyJson } from '../../apimachinery/json/json.js';
+import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
+import {
+  metadataSpans,
+  textWithoutManagedFields,
+  type MetadataSpans,
+} from '../../apimachinery/json/metadata-offsets.js';
+import { scaleColumns } from '../../kinds/columns/cells.js';
+import type { Column, Resource } from '../../kinds/resource.js';
+import type {
+  ListedEntry,
+  ListPage,
+  WatchFrameEvent,
+} from '../../storage/cache/watch-cache-types.js';
+import { ChunkBuilder } from './chunk-builder.js';
+import { listMetadata } from './list-body.js';
+import { writePartialMetadata } from './partial-metadata.js';
+
+export type IncludeObject = 'None' | 'Metadata' | 'Object';
+
+export interface TableOptions {
+  readonly version: 'v1' | 'v1beta1';
+  readonly includeObject: IncludeObject;
+  /** For ages. */
+  readonly nowMs: number;
+  /** `scale` has columns of its own. */
+  readonly subresource?: string | undefined;
+}
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+/** The `includeObject` query parameter. */
+export function parseIncludeObject(value: string | null): IncludeObject {
+  if (value === null || value === '' || value === 'Metadata') return 'Metadata';
+  if (value === 'None' || value === 'Object') return value;
+  throw badRequest(`unrecognized includeObject value: ${JSON.stringify(value)}`);
+}
+
+export const tableOfObject = (
+  resource: Resource,
+  entry: ListedEntry,
+  options: TableOptions,
+): Uint8Array => encoder.encode(objectTable(resource, entry, options, true));
+
+export const tableOfList = (
+  resource: Resource,
+  page: ListPage,
+  options: TableOptions,
+): Uint8Array => Buffer.concat([...tableChunks(resource, page, options)]);
+
+/** Objects are parsed for their rows: so much of them, or of rows alone, between two chunks, however short the rows are. */
+const bytesReadMax = 1024 * 1024;
+const bytesOfRow = 10 * 1024;
+
+/** Row by row as they are asked for: ten thousand Pods take a quarter of a second, and others want to be served. */
+export function* tableChunks(
+  resource: Resource,
+  page: ListPage,
+  options: TableOptions,
+): Generator<Uint8Array> {
+  const columns = columnsFor(resource, options);
+  const builder = new ChunkBuilder();
+  const metadata = stringifyJson(listMetadata(page));
+  builder.text(`${tableHead(metadata, definitionsOf(columns), options)}[`);
+  let isFirst = true;
+  let bytesRead = 0;
+  for (const entry of inRowOrder(resource, page.entries)) {
+    if (!isFirst) builder.text(',');
+    isFirst = false;
+    writeRow(builder, { resource, columns, options }, entry);
+    bytesRead += entry.bytes.length + bytesOfRow;
+    if (!builder.isFull && bytesRead < bytesReadMax && entry.isGrown !== true) continue;
+    bytesRead = 0;
+    yield builder.take();
+  }
+  builder.text(']}\n');
+  yield builder.take();
+}
+
+/** To know an object's place it must be read. Where that is too much for one turn, the page stays by name. */
+function inRowOrder(resource: Resource, entries: readonly ListedEntry[]): readonly ListedEntry[] {
+  const { rowOrder } = resource;
+  if (rowOrder === undefined) return entries;
+  const size = entries.reduce((sum, { bytes }) => sum + bytes.length, 0);
+  if (size > bytesReadMax) return entries;
+  const placeOf = (entry: ListedEntry): number =>
+    rowOrder(shownPart(resource, entry, metadataSpans(entry.bytes)));
+  return entries
+    .map((entry) => ({ entry, place: placeOf(entry) }))
+    .sort((a, b) => a.place - b.place)
+    .map(({ entry }) => entry);
+}
+
+interface RowForm {
+  readonly resource: Resource;
+  readonly columns: readonly Column[];
+  readonly options: TableOptions;
+}
+
+/** The object's own bytes go into the row, cut, not printed again. */
+function writeRow(builder: ChunkBuilder, form: RowForm, entry: ListedEntry): void {
+  const { includeObject, version } = form.options;
+  const { bytes } = entry;
+  const spans = metadataSpans(bytes);
+  builder.text(`${rowHead(form, shownPart(form.resource, entry, spans))},"object":`);
+  switch (includeObject) {
+    case 'None':
+      builder.text('null}');
+      return;
+    case 'Object':
+      builder.bytes(bytes);
+      builder.text('}');
+      return;
+    case 'Metadata':
+      writePartialMetadata(builder, bytes.subarray(...spans.metadata), version);
+      builder.text('}');
+  }
+}
+
+/** No built-in column shows managed fields; those of custom resources may show anything. */
+function shownPart(resource: Resource, entry: ListedEntry, spans: MetadataSpans): JsonObject {
+  const { bytes, isGrown } = entry;
+  // To parse what defaults have made large takes long.
+  const known = isGrown === true ? entry.read?.() : undefined;
+  if (known !== undefined) return known;
+  return parseEntry(
+    resource.isCustom === true ? decoder.decode(bytes) : textWithoutManagedFields(bytes, spans),
+  );
+}
+
+/**
+ * A watch event's whole line. Only the first event of a stream carries the columns. The bytes are kept with the
+ * event: every watcher that asks for the same form gets the same buffer.
+ */
+export function tableOfEvent(
+  resource: Resource,
+  event: WatchFrameEvent,
+  options: TableOptions,
+  isFirst: boolean,
+): Uint8Array {
+  const form = `table/${options.version}/${options.includeObject}/${isFirst ? 'columns' : ''}`;
+  const known = event.frames.get(form);
+  if (known !== undefined) return known;
+  // An ERROR carries a Status, which is sent as it is.
+  const body =
+    event.type === 'ERROR'
+      ? decoder.decode(event.object.bytes)
+      : objectTable(resource, event.object, options, isFirst);
+  const frame = encoder.encode(`{"type":"${event.type}","object":${body}}\n`);
+  event.frames.set(form, frame);
+  return frame;
+}
+
+function objectTable(
+  resource: Resource,
+  entry: ListedEntry,
+  options: TableOptions,
+  withColumns: boolean,
+): string {
+  const { bytes } = entry;
+  const spans = metadataSpans(bytes);
+  const object = shownPart(resource, entry, spans);
+  const version = metadataOf(object)['resourceVersion'];
+  const metadata = typeof version === 'string' ? { resourceVersion: version } : {};
+  const columns = columnsFor(resource, options);
+  const row = `${rowHead({ resource, columns, options }, object)},"object":${rowObject(bytes, spans, options)}}`;
+  const definitions = withColumns ? definitionsOf(columns) : 'null';
+  return `${tableHead(JSON.stringify(metadata), definitions, options)}[${row}]}`;
+}
+
+/** Up to the rows. */
+const tableHead = (metadata: string, definitions: string, { version }: TableOptions): string =>
+  `{"kind":"Table","apiVersion":"meta.k8s.io/${version}","metadata":${metadata},` +
+  `"columnDefinitions":${definitions},"rows":`;
+
+const columnsFor = (resource: Resource, { subresource }: TableOptions): readonly Column[] =>
+  subresource === 'scale' ? scaleColumns : resource.columns;
+
+const definitionsOf = (columns: readonly Column[]): string =>
+  JSON.stringify(
+    columns.map(({ name, type, format, description, priority }) => ({
+      name,
+      type,
+      format,
+      description,
+      priority,
+    })),
+  );
+
+/** Up to the object. */
+function rowHead({ resource, columns, options }: RowForm, object: JsonObject): string {
+  const cells = columns.map((column) => {
+    const cell = column.cell(object, options.nowMs);
+    return cell === undefined ? '<none>' : cell;
+  });
+  const conditions = resource.rowConditions?.(object);
+  const shown = conditions === undefined ? '' : `,"conditions":${JSON.stringify(conditions)}`;
+  return `{"cells":${JSON.stringify(cells)}${shown}`;
+}
+
+function rowObject(
+  bytes: Uint8Array,
+  { metadata }: MetadataSpans,
+  { includeObject, version }: TableOptions,
+): string {
+  if (includeObject === 'Object') return decoder.decode(bytes);
+  if (includeObject === 'None') return 'null';
+  const text = decoder.decode(bytes.subarray(...metadata));
+  return `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":${text}}`;
+}
+
+const metadataOf = (object: JsonObject): JsonObject => {
+  const metadata = object['metadata'];
+  return isJsonObject(metadata) ? metadata : {};
+};
+
+function parseEntry(text: string): JsonObject {
+  const value = parseOwnJson(text);
+  return isJsonObject(value) ? value : {};
+}

@@ -1,0 +1,38 @@
+// Requests that would change the protocol of their connection: node leaves those to us as soon as one such protocol is served.
+import type { IncomingMessage } from 'node:http';
+import type { Server } from 'node:https';
+import type { Socket } from 'node:net';
+import { offeredProtocols } from '../../auth/authentication/websocket-token.js';
+import { isOwed } from '../../../store/index.js';
+import { wholeHeadsOnly } from './client-error.js';
+import type { HttpRequest, HttpResponse } from './types.js';
+import { WebSocketResponse, webSocketAnswer } from './websocket.js';
+
+export function answerUpgrades(
+  server: Server,
+  begin: (request: HttpRequest, response: HttpResponse) => void,
+): void {
+  const take = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
+    // Behind other answers it would come before them, or in their middle.
+    const answer = isOwed(socket) ? undefined : webSocketAnswer(request);
+    if (answer !== undefined) {
+      const [protocol] = offeredProtocols(request.headers['sec-websocket-protocol']).others;
+      begin(request, new WebSocketResponse(socket, answer, protocol, early));
+      return;
+    }
+    // Other protocols are not ours: the request is read once more, as one that does not ask, and the connection's last: each time
+    // would leave listeners on it.
+    socket.unshift(Buffer.concat([headWithoutUpgrade(request), early]));
+    server.emit('secureConnection', socket);
+  };
+  server.on('upgrade', wholeHeadsOnly(server, take));
+}
+
+function headWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage): Buffer {
+  const lines = [`${method} ${url} HTTP/1.1`, 'Connection: close'];
+  for (let i = 0; i + 1 < rawHeaders.length; i += 2) {
+    const [name = '', value = ''] = rawHeaders.slice(i, i + 2);
+    if (!/^(connection|upgrade)$/i.test(name)) lines.push(`${name}: ${value}`);
+  }
+  return Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1');
+}

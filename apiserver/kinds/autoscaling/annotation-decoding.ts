@@ -1,0 +1,20 @@
+// Parts of an autoscaler that came as text.
+import type { JsonObject } from '../../apimachinery/kube-object.js';
+import { typeOf } from '../../schema/compile-type.js';
+import { decodeProblem } from '../../schema/decode-error.js';
+import { kubernetesTypes } from '../../schema/type-registry.js';
+import { prune } from '../../schema/prune.js';
+
+/** Without what does not fit the type: a controller that meets such a thing can read no autoscaler at all. */
+export function fitting(part: 'Spec' | 'Status', fields: JsonObject): JsonObject {
+  const type = typeOf(`io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler${part}`, kubernetesTypes);
+  const fits = Object.entries(fields).filter(
+    ([name, value]) => decodeProblem({ [name]: value }, type) === undefined,
+  );
+  const kept = Object.fromEntries(fits);
+  prune(kept, type, { isBuiltIn: true });
+  // The result is merged into a whole spec or status, so it must not gain zero values.
+  return Object.fromEntries(
+    Object.entries(kept).filter(([name]) => fits.some(([fit]) => fit === name)),
+  );
+}

@@ -1,0 +1,44 @@
+// Defaults of a HorizontalPodAutoscaler, in v2: it scales by CPU when nothing else is said.
+import { cloneJson } from '../../apimachinery/json/json.js';
+import { always, defaults, each } from '../validation/defaults.js';
+import { isEmpty } from '../validation/field-accessors.js';
+import { canonical } from '../validation/quantities.js';
+
+const averageUtilization = 80;
+
+const source = defaults({ target: defaults({ value: canonical, averageValue: canonical }) });
+const sources = each({
+  object: source,
+  pods: source,
+  resource: source,
+  external: source,
+  containerResource: source,
+});
+
+const periodSeconds = 15;
+
+const cpu = {
+  type: 'Resource',
+  resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } },
+};
+
+export const scalerDefaults = defaults({
+  spec: always({
+    minReplicas: 1,
+    metrics: (metrics) => sources(isEmpty(metrics) ? [cloneJson(cpu)] : metrics),
+    behavior: defaults({
+      scaleUp: always({
+        stabilizationWindowSeconds: 0,
+        selectPolicy: 'Max',
+        policies: [
+          { type: 'Pods', value: 4, periodSeconds },
+          { type: 'Percent', value: 100, periodSeconds },
+        ],
+      }),
+      scaleDown: always({
+        selectPolicy: 'Max',
+        policies: [{ type: 'Percent', value: 100, periodSeconds }],
+      }),
+    }),
+  }),
+});

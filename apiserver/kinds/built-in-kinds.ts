@@ -1,0 +1,178 @@
+// Every built-in kind, one row each: `plural` (core) or `plural.group`. Groups stand in the order in which discovery and
+// the APIServices have them. What is known of a kind is in the file or folder of its name.
+import { review } from './authorization/access-reviews.js';
+import {
+  mutatingAdmissionPolicy,
+  mutatingAdmissionPolicyBinding,
+  validatingAdmissionPolicy,
+  validatingAdmissionPolicyBinding,
+} from './admissionregistration/admission-policy.js';
+import { apiService } from './apiregistration/api-service.js';
+import { certificateSigningRequest } from './certificates/certificate-signing-request.js';
+import { componentStatus } from './core/component-status.js';
+import { configMap } from './core/config-map.js';
+import { controllerRevision } from './apps/controller-revision.js';
+import { cronJob } from './batch/cron-job/cron-job.js';
+import { csiDriver } from './storage/csi-driver.js';
+import { csiNode } from './storage/csi-node.js';
+import { csiStorageCapacity } from './storage/csi-storage-capacity.js';
+import { daemonSet } from './apps/daemon-set.js';
+import { deployment } from './apps/deployment.js';
+import { deviceClass, resourceClaim, resourceClaimTemplate } from './dra/resource-claim.js';
+import { endpointSlice } from './discovery/endpoint-slice.js';
+import { endpoints } from './core/endpoints.js';
+import { event, renamedEvent } from './core/event/event.js';
+import { flowSchema } from './flowcontrol/flow-schema.js';
+import { horizontalPodAutoscaler } from './autoscaling/horizontal-pod-autoscaler.js';
+import { ingressClass } from './networking/ingress-class.js';
+import { ingress } from './networking/ingress.js';
+import { ipAddress } from './networking/ip-address.js';
+import { job } from './batch/job/job.js';
+import type { Kind } from './kind.js';
+import { lease } from './coordination/lease.js';
+import { limitRange } from './core/limit-range.js';
+import { namespace } from './core/namespace.js';
+import { networkPolicy } from './networking/network-policy.js';
+import { node } from './core/node.js';
+import { persistentVolumeClaim } from './core/persistent-volume-claim/persistent-volume-claim.js';
+import { persistentVolume } from './core/persistent-volume.js';
+import { podDisruptionBudget } from './policy/pod-disruption-budget.js';
+import { podTemplate } from './core/pod-template.js';
+import { pod } from './core/pod/pod.js';
+import { priorityClass } from './scheduling/priority-class.js';
+import { priorityLevel } from './flowcontrol/priority-level-configuration.js';
+import { forbidPrivileged } from './core/pod/privileged.js';
+import { replicaSet } from './apps/replica-set.js';
+import { replicationController } from './core/replication-controller.js';
+import { resourceQuota } from './core/resource-quota.js';
+import { resourceSlice } from './dra/resource-slice.js';
+import { clusterRoleBinding, roleBinding } from './rbac/role-binding.js';
+import { clusterRole, role } from './rbac/role.js';
+import { runtimeClass } from './node/runtime-class.js';
+import { secret } from './core/secret.js';
+import { serviceAccount } from './core/service-account.js';
+import { serviceCidr } from './networking/service-cidr.js';
+import { createService, type ServiceConfig } from './core/service/service.js';
+import { statefulSet } from './apps/stateful-set.js';
+import { storageClass } from './storage/storage-class.js';
+import { storageVersionMigration } from './storagemigration/storage-version-migration.js';
+import { volumeAttachment } from './storage/volume-attachment.js';
+import { volumeAttributesClass } from './storage/volume-attributes-class.js';
+import {
+  mutatingWebhookConfiguration,
+  validatingWebhookConfiguration,
+} from './admissionregistration/webhook-configuration/webhook-configuration.js';
+
+export interface KindsConfig extends ServiceConfig {
+  /** Definitions are read and checked in custom/, which builds on this folder. */
+  readonly customResourceDefinition: Kind;
+  /** Whether StorageVersionMigrations are served. */
+  readonly storageMigration?: boolean;
+  /** Whether containers may be privileged. The default is true. */
+  readonly allowPrivileged?: boolean;
+}
+
+const table: Readonly<Record<string, Kind | ((config: KindsConfig) => Kind)>> = {
+  'apiservices.apiregistration.k8s.io': apiService,
+
+  bindings: { virtual: true },
+  componentstatuses: componentStatus,
+  configmaps: configMap,
+  endpoints,
+  events: event,
+  limitranges: limitRange,
+  namespaces: namespace,
+  nodes: node,
+  persistentvolumeclaims: persistentVolumeClaim,
+  persistentvolumes: persistentVolume,
+  pods: pod,
+  podtemplates: podTemplate,
+  replicationcontrollers: replicationController,
+  resourcequotas: resourceQuota,
+  secrets: secret,
+  serviceaccounts: serviceAccount,
+  services: createService,
+
+  'controllerrevisions.apps': controllerRevision,
+  'daemonsets.apps': daemonSet,
+  'deployments.apps': deployment,
+  'replicasets.apps': replicaSet,
+  'statefulsets.apps': statefulSet,
+
+  'events.events.k8s.io': renamedEvent,
+
+  'selfsubjectreviews.authentication.k8s.io': review,
+  'tokenreviews.authentication.k8s.io': review,
+
+  'localsubjectaccessreviews.authorization.k8s.io': review,
+  'selfsubjectaccessreviews.authorization.k8s.io': review,
+  'selfsubjectrulesreviews.authorization.k8s.io': review,
+  'subjectaccessreviews.authorization.k8s.io': review,
+
+  'horizontalpodautoscalers.autoscaling': horizontalPodAutoscaler,
+
+  'cronjobs.batch': cronJob,
+  'jobs.batch': job,
+
+  'certificatesigningrequests.certificates.k8s.io': certificateSigningRequest,
+
+  'ingressclasses.networking.k8s.io': ingressClass,
+  'ingresses.networking.k8s.io': ingress,
+  'ipaddresses.networking.k8s.io': ipAddress,
+  'networkpolicies.networking.k8s.io': networkPolicy,
+  'servicecidrs.networking.k8s.io': serviceCidr,
+
+  'poddisruptionbudgets.policy': podDisruptionBudget,
+
+  'clusterrolebindings.rbac.authorization.k8s.io': clusterRoleBinding,
+  'clusterroles.rbac.authorization.k8s.io': clusterRole,
+  'rolebindings.rbac.authorization.k8s.io': roleBinding,
+  'roles.rbac.authorization.k8s.io': role,
+
+  'csidrivers.storage.k8s.io': csiDriver,
+  'csinodes.storage.k8s.io': csiNode,
+  'csistoragecapacities.storage.k8s.io': csiStorageCapacity,
+  'storageclasses.storage.k8s.io': storageClass,
+  'volumeattachments.storage.k8s.io': volumeAttachment,
+  'volumeattributesclasses.storage.k8s.io': volumeAttributesClass,
+
+  'mutatingadmissionpolicies.admissionregistration.k8s.io': mutatingAdmissionPolicy,
+  'mutatingadmissionpolicybindings.admissionregistration.k8s.io': mutatingAdmissionPolicyBinding,
+  'mutatingwebhookconfigurations.admissionregistration.k8s.io': mutatingWebhookConfiguration,
+  'validatingadmissionpolicies.admissionregistration.k8s.io': validatingAdmissionPolicy,
+  'validatingadmissionpolicybindings.admissionregistration.k8s.io':
+    validatingAdmissionPolicyBinding,
+  'validatingwebhookconfigurations.admissionregistration.k8s.io': validatingWebhookConfiguration,
+
+  'customresourcedefinitions.apiextensions.k8s.io': (config) => config.customResourceDefinition,
+
+  'priorityclasses.scheduling.k8s.io': priorityClass,
+
+  'leases.coordination.k8s.io': lease,
+
+  'runtimeclasses.node.k8s.io': runtimeClass,
+
+  'endpointslices.discovery.k8s.io': endpointSlice,
+
+  'deviceclasses.resource.k8s.io': deviceClass,
+  'resourceclaims.resource.k8s.io': resourceClaim,
+  'resourceclaimtemplates.resource.k8s.io': resourceClaimTemplate,
+  'resourceslices.resource.k8s.io': resourceSlice,
+
+  'flowschemas.flowcontrol.apiserver.k8s.io': flowSchema,
+  'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io': priorityLevel,
+};
+
+export const builtInKinds = (config: KindsConfig): Readonly<Record<string, Kind>> => ({
+  ...Object.fromEntries(
+    Object.entries(table).map(([name, entry]) => {
+      const kind = typeof entry === 'function' ? entry(config) : entry;
+      return [name, config.allowPrivileged === false ? forbidPrivileged(name, kind) : kind];
+    }),
+  ),
+  ...(config.storageMigration === true ? migrationKinds : {}),
+});
+
+const migrationKinds: Readonly<Record<string, Kind>> = {
+  'storageversionmigrations.storagemigration.k8s.io': storageVersionMigration,
+};

@@ -1,0 +1,36 @@
+// Event core/v1 (stored) <-> events.k8s.io/v1: the same object under other field names.
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+
+/** [core/v1, events.k8s.io/v1] */
+const names: readonly (readonly [string, string])[] = [
+  ['involvedObject', 'regarding'],
+  ['message', 'note'],
+  ['source', 'deprecatedSource'],
+  ['firstTimestamp', 'deprecatedFirstTimestamp'],
+  ['lastTimestamp', 'deprecatedLastTimestamp'],
+  ['count', 'deprecatedCount'],
+  ['reportingComponent', 'reportingController'],
+];
+
+const toNew = new Map(names);
+const toCore = new Map(names.map(([core, other]) => [other, core]));
+
+function renamed(
+  object: KubeObject,
+  to: ReadonlyMap<string, string>,
+  apiVersion: string,
+): KubeObject {
+  const result: JsonObject = {};
+  for (const [name, value] of Object.entries(object)) result[to.get(name) ?? name] = value;
+  return { ...result, apiVersion, kind: object.kind, metadata: object.metadata };
+}
+
+export function eventFromStored(stored: KubeObject): KubeObject {
+  const event = renamed(stored, toNew, 'events.k8s.io/v1');
+  // core/v1 serializes these two when they are empty, and events.k8s.io/v1 does not.
+  if (event['reportingController'] === '') delete event['reportingController'];
+  if (event['reportingInstance'] === '') delete event['reportingInstance'];
+  return event;
+}
+
+export const eventToStored = (object: KubeObject): KubeObject => renamed(object, toCore, 'v1');

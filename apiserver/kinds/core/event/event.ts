@@ -1,0 +1,136 @@
+// Event, as core/v1 and as events.k8s.io/v1: old clients may write almost anything, new ones must say who did
+// what when.
+import type { Kind } from '../../kind.js';
+import {
+  against,
+  againstOld,
+  all,
+  type Fact,
+  facts,
+  given,
+  optional,
+  present,
+  required,
+  shownAs,
+  skipsAbsent,
+  unchanged,
+} from '../../validation/validators.js';
+import { isSet, text } from '../../validation/field-accessors.js';
+import { qualifiedName } from '../../validation/value-validators.js';
+import { eventColumns, eventComponent, fieldsOf } from './columns.js';
+import { eventFromStored, eventToStored } from './conversion.js';
+
+const charactersMax = (max: number): Fact =>
+  skipsAbsent((value, at) => {
+    if (typeof value === 'string' && value.length > max)
+      at.invalid('', '', `can have at most ${max} characters`);
+  });
+
+const word = all(required(), charactersMax(128));
+
+/** The same thing has two names. */
+interface Names {
+  readonly object: string;
+  readonly controller: string;
+  readonly message: string;
+}
+
+/** Old clients leave out `eventTime`, and may write almost anything. */
+function eventRules({ object, controller, message }: Names): Required<Kind>['validate'] {
+  const timed = facts({
+    [controller]: [required(), qualifiedName],
+    reportingInstance: word,
+    action: word,
+    reason: word,
+    [message]: shownAs('message', charactersMax(1024)),
+  });
+  return against((event, at) => {
+    const isTimed = isSet(event, 'eventTime');
+    const namespace = text(event, 'metadata', 'namespace');
+    const subject = text(event, object, 'namespace');
+    const fits =
+      subject === ''
+        ? namespace === 'default' || (isTimed && namespace === 'kube-system')
+        : isTimed || subject === namespace;
+    if (!fits) at.invalid('involvedObject.namespace', subject, 'does not match event.namespace');
+    if (isTimed) timed(event, at);
+  });
+}
+
+const unset: Fact = (_value, at) => {
+  at.invalid('', '', 'needs to be unset');
+};
+
+/** What a new event must satisfy when it is written through the new API. */
+const newEvent = facts({
+  eventTime: present(),
+  type: (type, at) => {
+    if (type !== 'Normal' && type !== 'Warning')
+      at.invalid('', '', `has invalid value: ${typeof type === 'string' ? type : ''}`);
+  },
+  deprecatedFirstTimestamp: shownAs('firstTimestamp', given(unset)),
+  deprecatedLastTimestamp: shownAs('lastTimestamp', given(unset)),
+  deprecatedCount: shownAs('count', optional(unset)),
+  deprecatedSource: shownAs(
+    'source',
+    facts((source, at) => {
+      if (text(source, 'component') !== '' || text(source, 'host') !== '') unset(source, at);
+    }),
+  ),
+  series: {
+    count: (count, at) => {
+      if (Number(count ?? 0) < 2) at.invalid('', '', 'should be at least 2');
+    },
+    lastObservedTime: required(),
+  },
+});
+
+export const event: Kind = {
+  shortNames: ['ev'],
+  columns: eventColumns,
+  selectableFields: {
+    ...fieldsOf('involvedObject', 'reportingComponent'),
+    source: eventComponent,
+  },
+
+  validate: eventRules({
+    object: 'involvedObject',
+    controller: 'reportingComponent',
+    message: 'message',
+  }),
+  allowCreateOnUpdate: true,
+};
+
+/** The same objects under the field names of events.k8s.io. */
+export const renamedEvent: Kind = {
+  shortNames: ['ev'],
+  columns: eventColumns,
+  selectableFields: fieldsOf('regarding', 'reportingController'),
+  storedVersion: 'v1',
+  conversion: { fromStored: eventFromStored, toStored: eventToStored },
+
+  validate: eventRules({
+    object: 'regarding',
+    controller: 'reportingController',
+    message: 'note',
+  }),
+  validateCreate: against(newEvent),
+  validateUpdate: againstOld(
+    unchanged(
+      ['regarding', 'involvedObject'],
+      'reason',
+      ['note', 'message'],
+      ['deprecatedSource', 'source'],
+      ['deprecatedFirstTimestamp', 'firstTimestamp'],
+      ['deprecatedLastTimestamp', 'lastTimestamp'],
+      ['deprecatedCount', 'count'],
+      'type',
+      'eventTime',
+      'action',
+      'related',
+      'reportingController',
+      'reportingInstance',
+    ),
+  ),
+  allowCreateOnUpdate: true,
+};

@@ -1,0 +1,32 @@
+// Cells that volumes and claims have in common.
+import type { JsonObject } from '../../../apimachinery/kube-object.js';
+import { objectAt, textAt, textOr } from '../../columns/cells.js';
+import { isSet } from '../../validation/field-accessors.js';
+
+const modeNames: readonly (readonly [mode: string, short: string])[] = [
+  ['ReadWriteOnce', 'RWO'],
+  ['ReadOnlyMany', 'ROX'],
+  ['ReadWriteMany', 'RWX'],
+  ['ReadWriteOncePod', 'RWOP'],
+];
+
+/** `RWO,RWX` */
+export function accessModes(modes: readonly string[]): string {
+  return modeNames
+    .filter(([mode]) => modes.includes(mode))
+    .map(([, short]) => short)
+    .join(',');
+}
+
+export const phaseOf = (item: JsonObject): string =>
+  isSet(item, 'metadata', 'deletionTimestamp') ? 'Terminating' : textAt(item, 'status', 'phase');
+
+/** The older way to name a class; it counts before the field. */
+export const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
+
+export const classOf = (item: JsonObject): string =>
+  textOr(
+    textAt(item, 'spec', 'storageClassName'),
+    objectAt(item, 'metadata', 'annotations'),
+    classAnnotation,
+  );

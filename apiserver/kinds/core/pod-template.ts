@@ -1,0 +1,20 @@
+// PodTemplate: kept for others to use; nothing makes pods of it.
+import { column, labelsOf, nameColumn, podTemplateColumns } from '../columns/cells.js';
+import type { Kind } from '../kind.js';
+import { templateDefaults } from './pod/defaults.js';
+import { podTemplateSpec } from './pod/template.js';
+import { defaults } from '../validation/defaults.js';
+import { against } from '../validation/validators.js';
+
+export const podTemplate: Kind = {
+  hasGeneration: true,
+  returnsDeletedObject: true,
+  columns: [
+    nameColumn,
+    ...podTemplateColumns(['template']).map((item) => ({ ...item, priority: 0 })),
+    column('Pod Labels', 'Labels of the template.', labelsOf('template.metadata.labels')),
+  ],
+
+  applyDefaults: defaults({ template: templateDefaults }),
+  validate: against({ template: podTemplateSpec }),
+};

@@ -1,0 +1,118 @@
+// Defaults of a Pod and of every pod template. What only a Pod gets (requests from limits, service links, host ports)
+// stands apart, as it must not appear in a stored Deployment.
+import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
+import {
+  always,
+  defaults,
+  each,
+  eachLong,
+  type Fill,
+  omitEmpty,
+  when,
+  whenEmpty,
+} from '../../validation/defaults.js';
+import { asText, child, children, flag, isEmpty, text, textMap } from '../../validation/field-accessors.js';
+import { addMissing, canonicalAmounts } from '../../validation/quantities.js';
+import { fieldRefDefaults } from './downward-api.js';
+import { defaultPullPolicy } from './image.js';
+import { fillPodLevelResources } from './pod-resources.js';
+import { volumeDefaults } from './volume-defaults.js';
+
+const handler = {
+  httpGet: defaults({ path: whenEmpty('/'), scheme: whenEmpty('HTTP') }),
+};
+
+const probe = defaults({
+  timeoutSeconds: whenEmpty(1),
+  periodSeconds: whenEmpty(10),
+  successThreshold: whenEmpty(1),
+  failureThreshold: whenEmpty(3),
+  ...handler,
+  grpc: defaults({ service: '' }),
+});
+
+const amounts = { limits: canonicalAmounts, requests: canonicalAmounts };
+
+const containers = eachLong({
+  imagePullPolicy: whenEmpty(({ image }) => defaultPullPolicy(asText(image))),
+  terminationMessagePath: whenEmpty('/dev/termination-log'),
+  terminationMessagePolicy: whenEmpty('File'),
+  resources: always(amounts),
+  ports: each({ protocol: whenEmpty('TCP') }),
+  env: each({
+    valueFrom: defaults(fieldRefDefaults, { fileKeyRef: defaults({ optional: false }) }),
+  }),
+  livenessProbe: probe,
+  readinessProbe: probe,
+  startupProbe: probe,
+  lifecycle: defaults({ postStart: defaults(handler), preStop: defaults(handler) }),
+  securityContext: defaults({ procMount: omitEmpty }),
+});
+
+const podSpecDefaults = always({
+  restartPolicy: whenEmpty('Always'),
+  terminationGracePeriodSeconds: 30,
+  dnsPolicy: whenEmpty('ClusterFirst'),
+  securityContext: {},
+  schedulerName: whenEmpty('default-scheduler'),
+  // The old name of the same; both are always served.
+  serviceAccountName: whenEmpty(({ serviceAccount: old }) => old || undefined),
+  serviceAccount: (old, { serviceAccountName: name }) => name || old,
+  hostNetwork: omitEmpty,
+  hostPID: omitEmpty,
+  hostIPC: omitEmpty,
+  containers,
+  initContainers: containers,
+  ephemeralContainers: containers,
+  volumes: each(volumeDefaults),
+  overhead: canonicalAmounts,
+  resources: defaults(amounts),
+});
+
+/** Of a PodTemplateSpec in a workload. */
+export const templateDefaults = defaults({ metadata: {}, spec: podSpecDefaults });
+
+/** A copy; undefined: it has none. */
+export function templateLabels(template: Json | undefined): Record<string, string> | undefined {
+  const labels = isJsonObject(template) ? textMap(template, 'metadata', 'labels') : {};
+  return isEmpty(labels) ? undefined : { ...labels };
+}
+
+/** The oldest workloads get the labels of their pods, if they have none. */
+export function labelAsTemplate(workload: JsonObject): void {
+  const metadata = child(workload, 'metadata');
+  const labels = templateLabels(child(workload, 'spec')?.['template']);
+  if (metadata !== undefined && labels !== undefined && isEmpty(metadata['labels']))
+    metadata['labels'] = labels;
+}
+
+const askedAsLimited: Fill = (requests, { limits }) =>
+  isJsonObject(limits) ? addMissing(isJsonObject(requests) ? requests : {}, limits) : requests;
+const asksForItsLimits = each({ resources: defaults({ requests: askedAsLimited }) });
+
+const onHostPorts = when(
+  (spec) => flag(spec, 'hostNetwork'),
+  each({ ports: each({ hostPort: whenEmpty(({ containerPort }) => containerPort ?? 0) }) }),
+);
+
+/** A workload's template keeps a negative one. */
+const aSecondAtLeast: Fill = (grace) => (typeof grace === 'number' && grace < 0 ? 1 : grace);
+
+/** `podIP` is the old way to say podIPs[0]: whoever writes only the one gets the other, and it wins. */
+function mirrorPodIp(status: JsonObject): void {
+  const ip = text(status, 'podIP');
+  const [first] = children(status, 'podIPs');
+  if (ip !== '' && (first === undefined || text(first, 'ip') !== ip)) status['podIPs'] = [{ ip }];
+  else if (ip === '' && first !== undefined) status['podIP'] = text(first, 'ip');
+}
+
+export const podDefaults = defaults({
+  spec: always(
+    podSpecDefaults,
+    { containers: asksForItsLimits, initContainers: asksForItsLimits },
+    fillPodLevelResources,
+    { terminationGracePeriodSeconds: aSecondAtLeast },
+    { enableServiceLinks: true, containers: onHostPorts, initContainers: onHostPorts },
+  ),
+  status: defaults(mirrorPodIp),
+});

@@ -1,0 +1,54 @@
+// Implements --allow-privileged=false. As in kube-apiserver it is part of validation, so it covers
+// Pod templates and updates, and no admission setting or namespace is exempt from it.
+import { forbiddenField, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import type { Kind } from '../../kind.js';
+import { child, children, flag, optionalFlag } from '../../validation/field-accessors.js';
+
+type Path = readonly [string, ...string[]];
+
+const inTemplate: Path = ['spec', 'template', 'spec'];
+
+const podSpecPaths: ReadonlyMap<string, Path> = new Map<string, Path>([
+  ['pods', ['spec']],
+  ['podtemplates', ['template', 'spec']],
+  ['replicationcontrollers', inTemplate],
+  ['daemonsets.apps', inTemplate],
+  ['deployments.apps', inTemplate],
+  ['replicasets.apps', inTemplate],
+  ['statefulsets.apps', inTemplate],
+  ['jobs.batch', inTemplate],
+  ['cronjobs.batch', ['spec', 'jobTemplate', ...inTemplate]],
+]);
+
+/** Returns `kind` with a validation that also rejects privileged and hostProcess containers. */
+export function forbidPrivileged(resourceName: string, kind: Kind): Kind {
+  const path = podSpecPaths.get(resourceName);
+  if (path === undefined) return kind;
+  return {
+    ...kind,
+    validate: (object) => [...(kind.validate?.(object) ?? []), ...findPrivileged(object, path)],
+  };
+}
+
+const hostProcess = ['securityContext', 'windowsOptions', 'hostProcess'] as const;
+
+function findPrivileged(object: KubeObject, path: Path): FieldError[] {
+  const spec = child(object, ...path);
+  const specField = path.join('.');
+  const errors: FieldError[] = [];
+  let hasHostProcess = false;
+  for (const list of ['containers', 'initContainers', 'ephemeralContainers']) {
+    for (const [index, container] of children(spec, list).entries()) {
+      hasHostProcess ||= optionalFlag(container, ...hostProcess) ?? flag(spec, ...hostProcess);
+      if (!flag(container, 'securityContext', 'privileged')) continue;
+      const field = `${specField}.${list}[${index}].securityContext.privileged`;
+      errors.push(forbiddenField(field, 'disallowed by cluster policy'));
+    }
+  }
+  if (hasHostProcess)
+    errors.push(
+      forbiddenField(specField, 'hostProcess containers are disallowed by cluster policy'),
+    );
+  return errors;
+}

@@ -1,0 +1,85 @@
+// ResourceRequirements: requests within limits, and claims that the pod has. Names and amounts are in
+// apiserver/kinds/validation/resource-list.ts.
+import { violationsMax } from '../../../apimachinery/validation/field-error.js';
+import { isJsonObject } from '../../../apimachinery/kube-object.js';
+import { compareQuantities, formatQuantity } from '../../../apimachinery/quantity.js';
+import { type Fact, facts, type Rule } from '../../validation/validators.js';
+import { child, children, text } from '../../validation/field-accessors.js';
+import { quantities, quantityOf } from '../../validation/quantities.js';
+import { containerResourceName, resourceList } from '../../validation/resource-list.js';
+import { allowsOvercommit, isHugePages } from '../../validation/resource-names.js';
+import { dnsLabel } from '../../validation/value-validators.js';
+
+/** `name` speaks of the resources that may be named here. */
+export const requirements = (name: Fact): Fact =>
+  facts(
+    { limits: resourceList(name), requests: resourceList(name) },
+    checkWithinLimits,
+    (resources, at) => {
+      const has = (isOne: (name: string) => boolean): boolean =>
+        ['limits', 'requests'].some((key) => Object.keys(child(resources, key) ?? {}).some(isOne));
+      if (has(isHugePages) && !has((name) => name === 'cpu' || name === 'memory'))
+        at.forbidden('', 'HugePages require cpu or memory');
+    },
+  );
+
+const checkWithinLimits: Rule = (resources, at) => {
+  const limits = child(resources, 'limits');
+  for (const [name, request] of quantities(child(resources, 'requests'))) {
+    if (at.isFull) return;
+    const limit = quantityOf(limits?.[name]);
+    const mayOvercommit = allowsOvercommit(name);
+    if (limit !== undefined) {
+      const order = compareQuantities(request, limit);
+      if (order === 0 || (order < 0 && mayOvercommit)) continue;
+      const relation = mayOvercommit ? 'less than or equal to' : 'equal to';
+      at.invalid(
+        'requests',
+        formatQuantity(request),
+        `must be ${relation} ${name} limit of ${formatQuantity(limit)}`,
+      );
+    } else if (!mayOvercommit)
+      at.required('limits', 'Limit must be set for non overcommitable resources');
+  }
+};
+
+/** Names in the pod's spec.resourceClaims. */
+interface Claims {
+  readonly claims: ReadonlySet<string>;
+}
+
+const checkClaims: Rule<Claims> = (resources, at) => {
+  const { claims: known } = at.scope;
+  const seen = new Set<string>();
+  /** Claims of which single requests were named. */
+  const partly = new Set<string>();
+  at.each('claims', children(resources, 'claims'), (claim) => {
+    const name = text(claim, 'name');
+    const request = text(claim, 'request');
+    if (name === '') {
+      at.required();
+      return;
+    }
+    if (request !== '') at.check('request', claim['request'], dnsLabel);
+    const key = request === '' ? name : `${name}/${request}`;
+    const overlaps = seen.has(name) || seen.has(key) || (request === '' && partly.has(name));
+    if (overlaps) at.duplicate('', seen.has(name) ? name : key);
+    seen.add(key);
+    if (request !== '') partly.add(name);
+    if (known.has(name) || at.errors.length >= violationsMax) return;
+    const names = known.size === 0 ? ' which is empty' : `: ${[...known].sort().join(', ')}`;
+    const why = `must be one of the names in pod.spec.resourceClaims${names}`;
+    at.notFound('', name, why);
+  });
+};
+
+const containerRequirements = requirements(containerResourceName);
+
+export const containerResources = facts<Claims>(containerRequirements, (resources, at) => {
+  if (resources['claims'] !== undefined) checkClaims(resources, at);
+});
+
+/** A ResourceList that is checked as the limits of a container: overhead. */
+export const resourceLimits: Fact = (value, at) => {
+  if (isJsonObject(value)) containerRequirements({ limits: value }, at);
+};

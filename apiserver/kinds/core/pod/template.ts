@@ -1,0 +1,40 @@
+// PodTemplateSpec, as every workload kind carries one.
+import { above, type Fact, facts, given, optional, present, struct } from '../../validation/validators.js';
+import { annotations, forbidden, labels, oneOf } from '../../validation/value-validators.js';
+import { annotationsMatchFields, podAnnotations } from './annotations.js';
+import type { PodIdentity } from './validation-context.js';
+import { podSpec } from './spec.js';
+
+const anonymous: PodIdentity = { isPod: false, name: '' };
+
+/** Labels and annotations; the server names them without `metadata`. */
+const templateMeta = facts(
+  { metadata: above(1, facts({ labels, annotations })) },
+  podAnnotations('annotations'),
+);
+
+export const podTemplateSpec = present(
+  facts(
+    templateMeta,
+    (template, at) => {
+      at.with(anonymous).check('spec', template['spec'], struct(podSpec));
+    },
+    annotationsMatchFields,
+    {
+      spec: {
+        ephemeralContainers: optional(
+          forbidden('ephemeral containers not allowed in pod template'),
+        ),
+      },
+    },
+  ),
+);
+
+/** Of controllers whose pods run for ever. */
+export const alwaysRestarts = (kind: string): Fact =>
+  struct({
+    spec: struct({
+      restartPolicy: oneOf('Always'),
+      activeDeadlineSeconds: given(forbidden(`activeDeadlineSeconds in ${kind} is not Supported`)),
+    }),
+  });

@@ -1,0 +1,41 @@
+// The ranges that ServiceCIDRs offer: those that are ready and not on their way out. An address is taken from one only while that is so
+// (KEP-1880).
+import type { KubeObject } from '../../../apimachinery/kube-object.js';
+import { unchanged } from '../../../storage/preconditions.js';
+import type { AllocationContext } from '../../resource.js';
+import { children, text, texts } from '../../validation/field-accessors.js';
+import { AddressRange } from './allocator-ranges.js';
+
+export const addressManager = 'ipallocator.k8s.io';
+
+export interface OfferedRange {
+  readonly range: AddressRange;
+  /** An address was taken from it. */
+  readonly use: () => void;
+}
+
+/** `configured`: what counts before there is any ServiceCIDR. That of the cluster comes first. */
+export async function offeredRanges(
+  { stored, guards }: AllocationContext,
+  configured: readonly AddressRange[],
+): Promise<readonly OfferedRange[]> {
+  const found = await stored('networking.k8s.io', 'servicecidrs');
+  if (found.length === 0) return configured.map((range) => ({ range, use: () => undefined }));
+  return found
+    .filter((entry) => isOffered(entry.parse()))
+    .sort((a, b) => Number(b.name === 'kubernetes') - Number(a.name === 'kubernetes'))
+    .flatMap((entry) =>
+      texts(entry.parse(), 'spec', 'cidrs').map((cidr) => ({
+        range: new AddressRange(cidr),
+        use: () => {
+          guards.push(unchanged({ key: entry.key, revision: entry.revision }));
+        },
+      })),
+    );
+}
+
+const isOffered = (object: KubeObject): boolean =>
+  object.metadata.deletionTimestamp === undefined &&
+  children(object, 'status', 'conditions').some(
+    (condition) => text(condition, 'type') === 'Ready' && text(condition, 'status') === 'True',
+  );

@@ -1,0 +1,45 @@
+// The Service strategy over the configured ranges.
+import type { Kind } from '../../kind.js';
+import { against, againstOld } from '../../validation/validators.js';
+import { allocateService, claimsOf, type ServiceRanges } from './allocation.js';
+import { serviceColumns } from './columns.js';
+import { serviceDefaults } from './defaults.js';
+import { checkServiceStatus } from './load-balancer.js';
+import { prepareServiceCreate, prepareServiceUpdate } from './prepare.js';
+import { AddressRange, PortRange } from './allocator-ranges.js';
+import { checkServiceUpdate, service } from './validation.js';
+import { serviceWarnings } from './warnings.js';
+
+export interface ServiceConfig {
+  /** One or two CIDRs, of different families; the first one's is the default. */
+  readonly serviceIpRanges: readonly string[];
+  readonly nodePortRange: readonly [first: number, last: number];
+}
+
+export function createService(config: ServiceConfig): Kind {
+  const addresses = config.serviceIpRanges.map((range) => new AddressRange(range));
+  const ranges: ServiceRanges = {
+    addresses,
+    families: addresses.map((range) => range.family),
+    ports: new PortRange(...config.nodePortRange),
+  };
+  return {
+    shortNames: ['svc'],
+    categories: ['all'],
+    kubernetesPath: 'services/specs',
+    returnsDeletedObject: true,
+    columns: serviceColumns,
+    selectableFields: { 'spec.clusterIP': '', 'spec.type': '' },
+    name: 'dns-label',
+    applyDefaults: serviceDefaults,
+    prepareForCreate: prepareServiceCreate,
+    prepareForUpdate: prepareServiceUpdate,
+    allocate: (service, old, context) => allocateService(service, old, context, ranges),
+    claims: claimsOf,
+    validate: against(service),
+    validateUpdate: againstOld(checkServiceUpdate),
+    validateStatusUpdate: against(checkServiceStatus),
+    allowCreateOnUpdate: true,
+    warnings: serviceWarnings,
+  };
+}

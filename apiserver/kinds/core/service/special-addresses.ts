@@ -1,0 +1,33 @@
+// Addresses that mean "this host" or "this link": no traffic may be sent there by an Endpoints, an EndpointSlice or
+// an external IP.
+import assert from 'node:assert/strict';
+import { cidrRange, parseCidr, parseIp } from '../../../apimachinery/ip.js';
+import type { Fact } from '../../validation/validators.js';
+import { asText } from '../../validation/field-accessors.js';
+
+const special = [
+  ['127.0.0.0/8', '::1/128', 'may not be in the loopback range (127.0.0.0/8, ::1/128)'],
+  ['169.254.0.0/16', 'fe80::/10', 'may not be in the link-local range (169.254.0.0/16, fe80::/10)'],
+  [
+    '224.0.0.0/24',
+    'ff02::/16',
+    'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)',
+  ],
+].map(([v4 = '', v6 = '', message = '']) => ({ 4: rangeOf(v4), 6: rangeOf(v6), message }));
+
+/** Looked up once: an Endpoints may have 50,000 addresses. */
+function rangeOf(text: string): { readonly first: bigint; readonly last: bigint } {
+  const cidr = parseCidr(text);
+  assert.ok(cidr, text);
+  return cidrRange(cidr);
+}
+
+/** For Endpoints, EndpointSlices and external IPs. */
+export const notSpecial: Fact = (value, at) => {
+  const address = asText(value);
+  const parsed = parseIp(address);
+  if (parsed === undefined) return;
+  if (parsed.value === 0n) at.invalid('', address, `may not be unspecified (${address})`);
+  for (const { message, [parsed.family]: range } of special)
+    if (parsed.value >= range.first && parsed.value <= range.last) at.invalid('', address, message);
+};

@@ -1,0 +1,39 @@
+// Warnings of a Service: what is old, and fields that are ignored because of its type or because it has no address.
+import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
+import { isSet, text, texts } from '../../validation/field-accessors.js';
+import { isExternalName, isHeadless, specOf } from './type-predicates.js';
+
+const oldHints = 'service.kubernetes.io/topology-aware-hints';
+
+export function serviceWarnings(service: KubeObject): string[] {
+  const spec = specOf(service);
+  const warnings = ignoredFields(spec);
+  if (text(spec, 'trafficDistribution') === 'PreferClose')
+    warnings.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
+  if (isSet(service, 'metadata', 'annotations', oldHints))
+    warnings.unshift(
+      `annotation ${oldHints} is deprecated, please use service.kubernetes.io/topology-mode instead`,
+    );
+  return warnings;
+}
+
+function ignoredFields(spec: JsonObject): string[] {
+  const hasExternalIps = texts(spec, 'externalIPs').length > 0;
+  if (isExternalName(spec))
+    return hasExternalIps ? ['spec.externalIPs is ignored when spec.type is "ExternalName"'] : [];
+  const warnings: string[] = [];
+  if (hasExternalIps && !isHeadless(spec))
+    warnings.push(
+      'spec.externalIPs is deprecated and may no longer be implemented in some clusters',
+    );
+  if (isHeadless(spec)) {
+    if (text(spec, 'loadBalancerIP') !== '')
+      warnings.push('spec.loadBalancerIP is ignored for headless services');
+    if (hasExternalIps) warnings.push('spec.externalIPs is ignored for headless services');
+    if (text(spec, 'sessionAffinity') === 'ClientIP')
+      warnings.push('spec.SessionAffinity is ignored for headless services');
+  }
+  if (text(spec, 'externalName') !== '')
+    warnings.push('spec.externalName is ignored when spec.type is not "ExternalName"');
+  return warnings;
+}

@@ -1,0 +1,197 @@
+// The flow schemas and priority levels of every cluster (KEP-1040). One row an object, in the order in which a request meets the schemas;
+// http/fairness goes by them, controllers/flow-control keeps them.
+import { equalJson } from '../../apimachinery/json/json.js';
+import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
+import type { Rule } from '../validation/validators.js';
+import { child, text } from '../validation/field-accessors.js';
+
+type Level = readonly [shares: number, lendablePercent: number, queues: number, handSize: number];
+
+/** Queues 0: what is over the limit is rejected at once. */
+const levels: Readonly<Record<string, Level>> = {
+  'catch-all': [5, 0, 0, 0],
+  'global-default': [20, 50, 128, 6],
+  'leader-election': [10, 0, 16, 4],
+  'node-high': [40, 25, 64, 6],
+  system: [30, 33, 64, 6],
+  'workload-high': [40, 50, 128, 6],
+  'workload-low': [100, 90, 128, 6],
+};
+
+const queueLength = 50;
+
+type Schema = readonly [
+  precedence: number,
+  level: string,
+  distinguisher: 'ByUser' | 'ByNamespace' | '',
+  subjects: readonly JsonObject[],
+  rules: JsonObject,
+];
+
+const group = (name: string): JsonObject => ({ kind: 'Group', group: { name } });
+const user = (name: string): JsonObject => ({ kind: 'User', user: { name } });
+const serviceAccount = (name: string): JsonObject => ({
+  kind: 'ServiceAccount',
+  serviceAccount: { name, namespace: 'kube-system' },
+});
+
+const resources = (
+  verbs: readonly string[],
+  apiGroup: string,
+  names: readonly string[],
+  namespace = '*',
+  clusterScope = false,
+): JsonObject => ({
+  verbs: [...verbs],
+  apiGroups: [apiGroup],
+  resources: [...names],
+  ...(clusterScope ? { clusterScope } : {}),
+  namespaces: [namespace],
+});
+
+const everything: JsonObject = {
+  resourceRules: [resources(['*'], '*', ['*'], '*', true)],
+  nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
+};
+const everybody = [group('system:unauthenticated'), group('system:authenticated')];
+const [manager, scheduler] = [
+  user('system:kube-controller-manager'),
+  user('system:kube-scheduler'),
+];
+
+const schemas: Readonly<Record<string, Schema>> = {
+  exempt: [1, 'exempt', '', [group('system:masters')], everything],
+  probes: [
+    2,
+    'exempt',
+    '',
+    everybody,
+    { nonResourceRules: [{ verbs: ['get'], nonResourceURLs: ['/healthz', '/readyz', '/livez'] }] },
+  ],
+  'system-leader-election': [
+    100,
+    'leader-election',
+    'ByUser',
+    [manager, scheduler, serviceAccount('*')],
+    {
+      resourceRules: [resources(['get', 'create', 'update'], 'coordination.k8s.io', ['leases'])],
+    },
+  ],
+  'system-node-high': [
+    400,
+    'node-high',
+    'ByUser',
+    [group('system:nodes')],
+    {
+      resourceRules: [
+        resources(['*'], '', ['nodes', 'nodes/status'], '*', true),
+        resources(['*'], 'coordination.k8s.io', ['leases']),
+      ],
+    },
+  ],
+  'system-nodes': [500, 'system', 'ByUser', [group('system:nodes')], everything],
+  'kube-controller-manager': [800, 'workload-high', 'ByNamespace', [manager], everything],
+  'kube-scheduler': [800, 'workload-high', 'ByNamespace', [scheduler], everything],
+  'kube-system-service-accounts': [
+    900,
+    'workload-high',
+    'ByNamespace',
+    [serviceAccount('*')],
+    everything,
+  ],
+  'service-accounts': [
+    9000,
+    'workload-low',
+    'ByUser',
+    [group('system:serviceaccounts')],
+    everything,
+  ],
+  'global-default': [9900, 'global-default', 'ByUser', everybody, everything],
+  'catch-all': [10_000, 'catch-all', 'ByUser', everybody, everything],
+};
+
+const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
+/** Whether the spec follows the server's own. */
+export const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';
+const annotations = { [autoUpdate]: 'true' };
+/** Kinds whose rows are below. Without these two of each, a request would have no place: they are always as they stand here. */
+export const mandatory: ReadonlySet<string> = new Set(['exempt', 'catch-all']);
+
+/** How many seats the exempt level has and lends is the cluster's own affair. */
+export function standingSpec(standing: KubeObject, found: JsonObject): JsonObject | undefined {
+  const spec = child(standing, 'spec');
+  const exempt = child(found, 'spec', 'exempt');
+  return child(spec, 'exempt') === undefined || exempt === undefined ? spec : { ...spec, exempt };
+}
+
+/** Of an object of this kind, if it is a mandatory one. */
+export const fixedSpec =
+  (kind: string): Rule =>
+  (object, at) => {
+    const name = text(object, 'metadata', 'name');
+    if (!mandatory.has(name)) return;
+    const isIt = (one: KubeObject): boolean => one.kind === kind && one.metadata.name === name;
+    const standing = defaultFlowControl('').find(isIt);
+    if (standing === undefined || equalJson(standingSpec(standing, object), object['spec'])) return;
+    const but = child(standing, 'spec', 'exempt') ? " except the 'spec.exempt' field" : '';
+    at.invalid('spec', object['spec'], `spec of '${name}'${but} must equal the fixed value`);
+  };
+
+const metadataOf = (name: string): ObjectMeta => ({ name, annotations });
+
+/** `now` (RFC 3339) dates the Dangling condition. */
+export function defaultFlowControl(now: string): KubeObject[] {
+  const exempt = { nominalConcurrencyShares: 0, lendablePercent: 0 };
+  return [
+    levelOf('exempt', { type: 'Exempt', exempt }),
+    ...Object.entries(levels).map(([name, level]) =>
+      levelOf(name, { type: 'Limited', limited: limitsOf(level) }),
+    ),
+    ...Object.entries(schemas).map(([name, schema]) => schemaOf(name, schema, now)),
+  ];
+}
+
+const levelOf = (name: string, spec: JsonObject): KubeObject => ({
+  kind: 'PriorityLevelConfiguration',
+  apiVersion,
+  metadata: metadataOf(name),
+  spec,
+  status: {},
+});
+
+const limitsOf = ([shares, lendablePercent, queues, handSize]: Level): JsonObject => ({
+  nominalConcurrencyShares: shares,
+  limitResponse:
+    queues === 0
+      ? { type: 'Reject' }
+      : { type: 'Queue', queuing: { queues, handSize, queueLengthLimit: queueLength } },
+  lendablePercent,
+});
+
+const schemaOf = (
+  name: string,
+  [matchingPrecedence, level, distinguisher, subjects, rules]: Schema,
+  now: string,
+): KubeObject => ({
+  kind: 'FlowSchema',
+  apiVersion,
+  metadata: metadataOf(name),
+  spec: {
+    priorityLevelConfiguration: { name: level },
+    matchingPrecedence,
+    ...(distinguisher === '' ? {} : { distinguisherMethod: { type: distinguisher } }),
+    rules: [{ subjects: [...subjects], ...rules }],
+  },
+  status: {
+    conditions: [{ ...dangling(level, true), lastTransitionTime: now }],
+  },
+});
+
+/** Of a flow schema: whether its priority level exists. */
+export const dangling = (level: string, exists: boolean) =>
+  ({
+    type: 'Dangling',
+    status: exists ? 'False' : 'True',
+    reason: exists ? 'Found' : 'NotFound',
+    message: `This FlowSchema references the PriorityLevelConfiguration object named ${JSON.stringify(level)} ${exists ? 'and it exists' : 'but there is no such object'}`,
+  }) as const;

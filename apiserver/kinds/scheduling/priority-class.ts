@@ -1,0 +1,66 @@
+// PriorityClass: the priority of its pods; names that begin with system- are the system's own.
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { ageColumn, column, integerColumn, nameColumn } from '../columns/cells.js';
+import type { Kind } from '../kind.js';
+import { defaults } from '../validation/defaults.js';
+import { against, againstOld, required, unchanged, type Rule } from '../validation/validators.js';
+import { flag, integer, text } from '../validation/field-accessors.js';
+import { oneOf } from '../validation/value-validators.js';
+
+const userPriorityMax = 1_000_000_000;
+const systemClasses: Readonly<Record<string, number>> = {
+  'system-cluster-critical': 2_000_000_000,
+  'system-node-critical': 2_000_001_000,
+};
+
+const checkPriority: Rule = (priority, at) => {
+  const name = text(priority, 'metadata', 'name');
+  if (name.startsWith('system-')) {
+    const why = notTheSystems(name, integer(priority, 'value'), flag(priority, 'globalDefault'));
+    if (why !== undefined)
+      at.forbidden(
+        'metadata.name',
+        `priority class names with 'system-' prefix are reserved for system use only. error: ${why}`,
+      );
+  } else if (integer(priority, 'value') > userPriorityMax)
+    at.forbidden('value', `maximum allowed value of a user defined priority is ${userPriorityMax}`);
+};
+
+function notTheSystems(name: string, value: number, isDefault: boolean): string | undefined {
+  const expected = systemClasses[name];
+  if (expected === undefined) return `${name} is not a known system priority class`;
+  if (value !== expected) return `value of ${name} PriorityClass must be ${expected}`;
+  return isDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
+}
+
+const checkValueKept: Rule<KubeObject> = (priority, at) => {
+  if (integer(priority, 'value') !== integer(at.scope, 'value'))
+    at.forbidden('value', 'may not be changed in an update.');
+};
+
+export const priorityClass: Kind = {
+  shortNames: ['pc'],
+  hasGeneration: true,
+  columns: [
+    nameColumn,
+    integerColumn('Value', 'The priority.', 'value'),
+    column(
+      'Global-Default',
+      'Whether pods without a class get it.',
+      (item) => flag(item, 'globalDefault'),
+      { type: 'boolean' },
+    ),
+    ageColumn,
+    column('PreemptionPolicy', 'Whether it may push out others.', 'preemptionPolicy'),
+  ],
+
+  applyDefaults: defaults({ value: 0, preemptionPolicy: 'PreemptLowerPriority' }),
+  validate: against({ preemptionPolicy: required(oneOf('PreemptLowerPriority', 'Never')) }),
+  validateCreate: against(checkPriority),
+  validateUpdate: againstOld(checkValueKept, unchanged('preemptionPolicy')),
+  countsNothing: true,
+  whyKept: (name) =>
+    Object.hasOwn(systemClasses, name)
+      ? 'this is a system priority class and cannot be deleted'
+      : undefined,
+};

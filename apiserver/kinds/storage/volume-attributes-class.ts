@@ -1,0 +1,28 @@
+// VolumeAttributesClass: parameters of volumes that may be changed while they are used.
+import { ageColumn, column } from '../columns/cells.js';
+import type { Kind } from '../kind.js';
+import { against, againstOld, facts } from '../validation/validators.js';
+import { isEmpty } from '../validation/field-accessors.js';
+import { csiDriverName } from '../validation/value-validators.js';
+import { classNameColumn, parameters, updatesForbidden } from './storage-class.js';
+
+const attributesClass = facts({
+  driverName: csiDriverName,
+  parameters: (value, at) => {
+    if (isEmpty(value)) at.required('', 'must contain at least one key/value pair');
+    parameters(value, at);
+  },
+});
+
+export const volumeAttributesClass: Kind = {
+  shortNames: ['vac'],
+  returnsDeletedObject: true,
+  columns: [
+    classNameColumn('volumeattributesclass.alpha.kubernetes.io/is-default-class'),
+    column('DriverName', 'Driver the attributes are for.', 'driverName'),
+    ageColumn,
+  ],
+
+  validate: against(attributesClass),
+  validateUpdate: againstOld(updatesForbidden('driverName', 'parameters')),
+};

@@ -1,0 +1,25 @@
+// Validators for IntOrString fields that hold a count or a percentage of the replicas, such as
+// maxUnavailable and maxSurge.
+import type { Json } from '../../apimachinery/kube-object.js';
+import { isPercent } from '../../apimachinery/validation/names.js';
+import { skipsAbsent } from './validators.js';
+import { format, notNegative } from './value-validators.js';
+
+const percent = format(isPercent);
+
+export const countOrPercent = skipsAbsent((value, at) => {
+  (typeof value === 'string' ? percent : notNegative)(value, at);
+});
+
+/** Returns undefined if the value is not a percentage. */
+const percentOf = (value: Json | undefined): number | undefined =>
+  typeof value === 'string' && isPercent(value).length === 0
+    ? Number.parseInt(value, 10)
+    : undefined;
+
+export const atMostAll = skipsAbsent((value, at) => {
+  if ((percentOf(value) ?? 0) > 100) at.invalid('', value, 'must not be greater than 100%');
+});
+
+export const isNone = (value: Json | undefined): boolean =>
+  (typeof value === 'number' ? value : (percentOf(value) ?? 0)) === 0;

@@ -1,0 +1,15 @@
+// A kubelet client CSR is approved automatically if its requester may `create` one of these
+// subresources of certificatesigningrequests.
+import type { CertificateRequest } from '../../pki/csr.js';
+
+export type CertificateRight = 'selfnodeclient' | 'nodeclient';
+
+/**
+ * Returns the subresources that allow automatic approval; permission on any one is enough.
+ * `selfnodeclient` applies only if the user requests a certificate for its own name.
+ */
+export const rightsToCertificate = (
+  user: string,
+  asked: CertificateRequest | undefined,
+): readonly CertificateRight[] =>
+  asked?.commonName === user ? ['selfnodeclient', 'nodeclient'] : ['nodeclient'];

@@ -1,0 +1,50 @@
+// The bridge from kubectl's client-side apply, which keeps its last configuration in an annotation: a first
+// server-side apply by "kubectl" may take over the fields the annotation lists, and keeps the annotation in step.
+import { cloneJson, parseJson } from '../../apimachinery/json/json.js';
+import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import type { Type } from '../../apimachinery/compiled-type.js';
+import { appliedFields } from './applied-fields.js';
+import { compareValues } from './compare-values.js';
+import { difference, emptySet, union, type FieldSet } from './field-set.js';
+import { goJson } from './go-format.js';
+import { typeErrors } from './type-errors.js';
+
+export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
+/** The manager's name kubectl uses with --server-side; others opt out of the bridge. */
+export const bridgedManager = 'kubectl';
+const annotationBytesMax = 256 * 1024;
+
+/** Those that applying the annotation's configuration would own, as far as they still have its values. */
+export function fieldsOfLastApplied(type: Type, live: KubeObject): FieldSet {
+  const configuration = readAnnotation(live);
+  if (configuration?.['apiVersion'] !== live.apiVersion) return emptySet;
+  if (typeErrors(type, configuration).length > 0) return emptySet;
+  const { modified, removed } = compareValues(type, configuration, live);
+  return difference(appliedFields(type, configuration), union(modified, removed));
+}
+
+function readAnnotation(live: KubeObject): JsonObject | undefined {
+  const text = live.metadata.annotations?.[lastAppliedAnnotation];
+  if (typeof text !== 'string' || text === '') return undefined;
+  try {
+    const value = parseJson(text);
+    return isJsonObject(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Rewrites the annotation of `object` (the caller's own), if it has one; drops it when it would be too large. */
+export function refreshLastApplied(object: KubeObject, applied: KubeObject): void {
+  const annotations = object.metadata.annotations;
+  if (annotations === undefined || (annotations[lastAppliedAnnotation] ?? '') === '') return;
+  const configuration = cloneJson(applied);
+  delete configuration.metadata.annotations?.[lastAppliedAnnotation];
+  annotations[lastAppliedAnnotation] = `${goJson(configuration)}\n`;
+  const bytes = Object.entries(annotations).reduce(
+    (sum, [key, value]) => sum + Buffer.byteLength(key) + Buffer.byteLength(value),
+    0,
+  );
+  // Object.keys of a record of strings; a plain key.
+  if (bytes > annotationBytesMax) Reflect.deleteProperty(annotations, lastAppliedAnnotation);
+}

@@ -1,0 +1,40 @@
+// reconcileFields: a field set recorded under an older schema, under the present one, for owners of objects whose
+// definition has changed since they wrote. What was owned in parts and is atomic now is owned as a whole by everybody who
+// had a part. (The other way, from atomic to granular, needs nothing: the owner keeps the field itself.)
+import type { Type } from '../../apimachinery/compiled-type.js';
+import {
+  childElements,
+  copyNode,
+  emptySet,
+  isEmpty,
+  type FieldSet,
+  type GrowingSet,
+} from './field-set.js';
+import { fieldName, isField } from './path-element.js';
+
+/** The same set when nothing changed. */
+export function reconcileFields(type: Type, set: FieldSet): FieldSet {
+  const elements = childElements(set);
+  if (elements.length === 0) return set;
+  let changed: GrowingSet | undefined;
+  for (const element of elements) {
+    const node = set[element];
+    if (node === undefined || isEmpty(node)) continue;
+    const inner = isField(element) ? memberType(type, fieldName(element)) : type.list?.item;
+    if (inner === undefined) continue;
+    const reconciled = reconcileNode(inner, node);
+    if (reconciled !== node) (changed ??= copyNode(set))[element] = reconciled;
+  }
+  return changed ?? set;
+}
+
+function reconcileNode(type: Type, node: FieldSet): FieldSet {
+  const [first] = childElements(node);
+  if (first === undefined) return node;
+  const isAtomic = isField(first) ? type.map?.isAtomic : type.list?.kind === 'atomic';
+  // An empty node is a leaf: in the set itself.
+  return isAtomic === true ? emptySet : reconcileFields(type, node);
+}
+
+const memberType = ({ map }: Type, name: string): Type | undefined =>
+  map?.fields.get(name)?.type ?? map?.others;

@@ -1,0 +1,61 @@
+// managedFields between an object and its /scale: whoever owns the replicas there owns them here, so that who applies the
+// object is told of an autoscaler that sets them. Only this one field crosses; the Scale itself stores nothing.
+import type { ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
+import {
+  difference,
+  has,
+  insertPath,
+  isEmpty,
+  setOfFields,
+  union,
+  type GrowingSet,
+} from './field-set.js';
+import { managerId, storedManagers, withFields, writeManagers, type Managers } from './managers.js';
+import { fieldElement } from './path-element.js';
+
+const scaleVersion = 'autoscaling/v1';
+const pathInScale = ['f:spec', 'f:replicas'];
+const replicasInScale = setOfFields(['spec.replicas']);
+
+/** The Scale's managedFields. `replicasPath` is the object's, as `.spec.replicas`. */
+export function scaleManagedFields(
+  parent: readonly ManagedFieldsEntry[] | undefined,
+  replicasPath: string,
+): ManagedFieldsEntry[] | undefined {
+  const path = elementsOf(replicasPath);
+  const managers: Managers = new Map();
+  for (const manager of storedManagers(parent).values()) {
+    if (!has(manager.fields, path)) continue;
+    const inScale = { ...withFields(manager, replicasInScale), apiVersion: scaleVersion };
+    managers.set(managerId(inScale), { ...inScale, entry: undefined });
+  }
+  return writeManagers(managers);
+}
+
+/** The object's managedFields after a write to its Scale left the Scale with `scale`. */
+export function parentManagedFields(
+  parent: readonly ManagedFieldsEntry[] | undefined,
+  scale: readonly ManagedFieldsEntry[] | undefined,
+  { replicasPath, apiVersion }: { readonly replicasPath: string; readonly apiVersion: string },
+): ManagedFieldsEntry[] | undefined {
+  const replicas: GrowingSet = {};
+  insertPath(replicas, elementsOf(replicasPath));
+  const managers: Managers = new Map();
+  const before = storedManagers(parent);
+  for (const [id, manager] of before) {
+    const fields = difference(manager.fields, replicas);
+    if (!isEmpty(fields)) managers.set(id, withFields(manager, fields));
+  }
+  for (const manager of storedManagers(scale).values()) {
+    if (!has(manager.fields, pathInScale)) continue;
+    const id = managerId({ ...manager, apiVersion });
+    const fields = union(managers.get(id)?.fields ?? {}, replicas);
+    // The real server tells no time of what was written to /scale, either.
+    const { time } = before.get(id) ?? { time: undefined };
+    managers.set(id, { ...manager, apiVersion, time, fields, entry: undefined });
+  }
+  return writeManagers(managers);
+}
+
+const elementsOf = (dottedPath: string): string[] =>
+  dottedPath.replace(/^\./, '').split('.').map(fieldElement);

@@ -1,0 +1,124 @@
+// typeErrors: everything about an applied configuration that does not fit its type, one line each:
+// `.spec.foo: field not declared in schema`. Rules and words are those of structured-merge-diff's package typed.
+import { errorCharactersMax } from '../../apimachinery/api-error.js';
+import { violationsMax } from '../../apimachinery/validation/field-error.js';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { shownOf } from '../../apimachinery/redacted.js';
+import type { ListType, MapType, ScalarType, Type } from '../../apimachinery/compiled-type.js';
+import { goKind, goValue } from './go-format.js';
+import { displayElement } from './path-element.js';
+import { firstShape, ItemError, itemElement } from './typed-value.js';
+
+/** As many as anybody is told of other violations. */
+export function typeErrors(type: Type, value: Json): readonly string[] {
+  const check = new TypeCheck(isJsonObject(value) ? value : {});
+  check.value(type, value, () => '');
+  return check.errors;
+}
+
+/** Written out for errors only: naming an item of a keyed list costs more than checking it. */
+type Place = () => string;
+
+class TypeCheck {
+  readonly errors: string[] = [];
+  readonly #shown: (value: Json) => string;
+  #characters = 0;
+
+  /** A password that is a number, and not quoted, fits no Secret. */
+  constructor(configuration: JsonObject) {
+    this.#shown = (value) => shownOf(configuration, () => goValue(value));
+  }
+
+  value(type: Type, value: Json, path: Place): void {
+    if (this.#isFull) return;
+    switch (firstShape(type, value)) {
+      case 'map':
+        if (value === null || type.map === undefined) return;
+        if (isJsonObject(value)) this.#members(type.map, value, path);
+        else this.#tell(path, `expected map, got &{${this.#shown(value)}}`);
+        return;
+      case 'list':
+        if (value === null || type.list === undefined) return;
+        if (Array.isArray(value)) this.#items(type.list, value, path);
+        else this.#tell(path, `expected list, got &{${this.#shown(value)}}`);
+        return;
+      case 'scalar': {
+        const message = scalarError(type.scalar ?? 'untyped', value, this.#shown);
+        if (message !== undefined) this.#tell(path, message);
+      }
+    }
+  }
+
+  get #isFull(): boolean {
+    return this.errors.length >= violationsMax || this.#characters > errorCharactersMax;
+  }
+
+  #tell(path: Place, message: string): void {
+    const place = path();
+    const text = place === '' ? message : `${place}: ${message}`;
+    this.errors.push(text);
+    this.#characters += text.length;
+  }
+
+  #members(map: MapType, value: JsonObject, path: Place): void {
+    for (const name of Object.keys(value)) {
+      if (this.#isFull) return;
+      const member = value[name];
+      if (member === undefined) continue;
+      const type = map.fields.get(name)?.type ?? map.others;
+      if (type === undefined) this.#tell(() => `${path()}.${name}`, 'field not declared in schema');
+      else this.value(type, member, () => `${path()}.${name}`);
+    }
+  }
+
+  #items(list: ListType, value: readonly Json[], path: Place): void {
+    const type = list.item;
+    if (list.kind === 'atomic') {
+      for (const [index, item] of value.entries())
+        this.value(type, item, () => `${path()}[${index}]`);
+      return;
+    }
+    const seen = new Set<string>();
+    for (const [index, item] of value.entries()) {
+      if (this.#isFull) return;
+      const element = this.#elementOf(list, item, path, index);
+      if (element === undefined) continue;
+      const display = (): string => displayElement(element);
+      if (seen.has(element)) this.#tell(path, `duplicate entries for key ${display()}`);
+      seen.add(element);
+      this.value(type, item, () => path() + display());
+    }
+  }
+
+  #elementOf(list: ListType, item: Json, path: Place, index: number): string | undefined {
+    try {
+      return itemElement(list, item);
+    } catch (error) {
+      if (!(error instanceof ItemError)) throw error;
+      this.#tell(path, `element ${index}: ${error.message}`);
+      return undefined;
+    }
+  }
+}
+
+function scalarError(
+  type: ScalarType,
+  value: Json,
+  shown: (value: Json) => string,
+): string | undefined {
+  const kind = goKind(value);
+  const isNumber = kind === 'int64' || kind === 'float64';
+  if (value === null) return undefined;
+  switch (type) {
+    case 'numeric':
+      return isNumber ? undefined : `expected numeric (int or float), got ${kind}`;
+    case 'string':
+      return kind === 'string'
+        ? undefined
+        : `expected string, got &value.valueUnstructured{Value:${shown(value)}}`;
+    case 'boolean':
+      return kind === 'bool' ? undefined : `expected boolean, got &{${shown(value)}}`;
+    case 'untyped':
+      return typeof value === 'object' ? `expected any scalar, got &{${shown(value)}}` : undefined;
+  }
+}

@@ -1,0 +1,109 @@
+// A value seen through its Type: which of the type's shapes it has, its members and the path elements of its
+// list items. The checks of an applied configuration are in type-errors.ts, the walkers over two values in
+// compare-values.ts and merge-values.ts. Rules are structured-merge-diff's package typed.
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { atOnce, membersPerStep, type Steps } from '../../apimachinery/incremental.js';
+import { anything, type ListType, type MapType, type Type } from '../../apimachinery/compiled-type.js';
+import { goJson } from './go-format.js';
+import { getMember } from './safe-properties.js';
+import { valueElement } from './path-element.js';
+
+export type Shape = 'map' | 'scalar' | 'list';
+
+/** The shapes a type leaves open for a value; null fits all of them. Tried in this order. */
+export function shapesOf(type: Type, value: Json): readonly Shape[] {
+  if (typeof value !== 'object') {
+    if (type.scalar !== undefined) return scalarOnly;
+  } else if (Array.isArray(value)) {
+    if (type.list !== undefined) return listOnly;
+  } else if (value !== null && type.map !== undefined) return mapOnly;
+  return allShapes(type);
+}
+
+const mapOnly: readonly Shape[] = ['map'];
+const scalarOnly: readonly Shape[] = ['scalar'];
+const listOnly: readonly Shape[] = ['list'];
+const anyShape: readonly Shape[] = ['map', 'scalar', 'list'];
+
+function allShapes({ map, scalar, list }: Type): readonly Shape[] {
+  if (scalar === undefined) return map === undefined ? listOnly : mapOnly;
+  return map === undefined ? scalarOnly : list === undefined ? mapOnly : anyShape;
+}
+
+export const firstShape = (type: Type, value: Json): Shape => shapesOf(type, value)[0] ?? 'scalar';
+
+export const asMap = (value: Json | undefined): JsonObject | undefined =>
+  isJsonObject(value) ? value : undefined;
+
+export const asList = (value: Json | undefined): readonly Json[] | undefined =>
+  Array.isArray(value) ? value : undefined;
+
+/** Of the members that are there. Asked for once a walk: of a large map it takes longer than all its members. */
+export function namesOf(map: JsonObject | undefined): string[] {
+  if (map === undefined) return [];
+  const names = Object.keys(map);
+  const isWhole = names.every((name) => map[name] !== undefined);
+  return isWhole ? names : names.filter((name) => map[name] !== undefined);
+}
+
+/** Type of a member; unknown members of a closed type are treated as untyped (they are pruned elsewhere). */
+export function memberType(map: MapType, name: string): Type {
+  return map.fields.get(name)?.type ?? map.others ?? anything;
+}
+
+/** An item that cannot be told apart by its keys or value. */
+export class ItemError extends Error {}
+
+/** The path element of an item of a set or keyed list. Throws ItemError. */
+export function itemElement(type: ListType, item: Json): string {
+  const element = elementOrNothing(type, item);
+  if (element === undefined) throw new ItemError(itemProblem(type, item));
+  return element;
+}
+
+/**
+ * Undefined where itemElement throws: a list may have a million such items, and errors are dear to make. For objects
+ * that are stored already: what slipped in then must not block every later write.
+ */
+export function elementOrNothing(type: ListType, item: Json): string | undefined {
+  if (type.kind !== 'map') return typeof item === 'object' ? undefined : valueElement(item);
+  if (!isJsonObject(item)) return undefined;
+  let members = '';
+  for (const key of type.sortedKeys) {
+    const value = getMember(item, key.name) ?? key.default;
+    if (value === undefined) continue;
+    members += `${members === '' ? '' : ','}${goJson(key.name)}:${goJson(value)}`;
+  }
+  return members === '' ? undefined : `k:{${members}}`;
+}
+
+function itemProblem({ kind, keys }: ListType, item: Json): string {
+  if (kind !== 'map') {
+    if (item === null)
+      return "associative list without keys has an element that's an explicit null";
+    return Array.isArray(item)
+      ? 'not supported: associative list with lists as elements'
+      : "associative list without keys has an element that's a map type";
+  }
+  if (item === null) return 'associative list with keys may not have a null element';
+  if (!isJsonObject(item)) return 'associative list with keys may not have non-map elements';
+  const names = keys.map(({ name }) => JSON.stringify(name)).join(' ');
+  return `associative list with keys has an element that omits all key fields [${names}] (and doesn't have default values for any key fields)`;
+}
+
+/** Items by path element in order of first appearance; items without one are left out. */
+export const groupItems = (type: ListType, list: readonly Json[]): Map<string, Json[]> =>
+  atOnce(groupInSteps(type, list));
+
+export function* groupInSteps(type: ListType, list: readonly Json[]): Steps<Map<string, Json[]>> {
+  const groups = new Map<string, Json[]>();
+  for (const [index, item] of list.entries()) {
+    if (index % membersPerStep === membersPerStep - 1) yield;
+    const element = elementOrNothing(type, item);
+    if (element === undefined) continue;
+    const group = groups.get(element);
+    if (group === undefined) groups.set(element, [item]);
+    else group.push(item);
+  }
+  return groups;
+}

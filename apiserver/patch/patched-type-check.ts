@@ -1,0 +1,78 @@
+// Whether an object still has its type's shape after a patch merged by shape rather than by type: the real server
+// finds out when it restores the Go value, and words it so ("cannot restore map from string").
+import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { membersPerStep, type Steps } from '../apimachinery/incremental.js';
+import { shownOf } from '../apimachinery/redacted.js';
+import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
+import { goKind, goType, goValue } from './managed-fields/go-format.js';
+import { getMember } from './managed-fields/safe-properties.js';
+
+/**
+ * Throws 422 on the field `patch` (the invalid value is the whole patch, as in the real server). What `patched` shares
+ * with `target` had its shape before.
+ */
+export function* assertShape(
+  patched: JsonObject,
+  target: JsonObject,
+  type: Type,
+  patch: JsonObject,
+): Steps<void> {
+  const mismatch = yield* new Check().value(patched, target, type);
+  if (mismatch === undefined) return;
+  const shown = shownOf(target, () => goValue(patch));
+  throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', shown, mismatch)]);
+}
+
+/** Each method gives the first mismatch. */
+class Check {
+  #membersCount = 0;
+
+  *value(value: Json, before: Json | undefined, type: Type): Steps<string | undefined> {
+    if (value === before || value === null) return undefined;
+    const { leaf, map, list } = type;
+    if (leaf !== undefined) return leafMismatch(value, leaf);
+    if (map !== undefined) return yield* this.#map(value, isJsonObject(before) ? before : {}, map);
+    if (list === undefined) return undefined;
+    if (!Array.isArray(value)) return `cannot restore slice from ${goKind(value)}`;
+    const old = new Set(Array.isArray(before) ? before : []);
+    for (const item of value) {
+      if (++this.#membersCount % membersPerStep === 0) yield;
+      const mismatch = old.has(item) ? undefined : yield* this.value(item, undefined, list.item);
+      if (mismatch !== undefined) return mismatch;
+    }
+    return undefined;
+  }
+
+  *#map(value: Json, before: JsonObject, map: MapType): Steps<string | undefined> {
+    if (map.isStruct && map.fields.size === 0) return undefined;
+    if (!isJsonObject(value))
+      return map.isStruct
+        ? `cannot restore struct from: ${goKind(value)}`
+        : `cannot restore map from ${goKind(value)}`;
+    for (const name of Object.keys(value)) {
+      if (++this.#membersCount % membersPerStep === 0) yield;
+      const type = map.isStruct ? map.fields.get(name)?.type : map.others;
+      const member = value[name];
+      if (type === undefined || member === undefined) continue;
+      const mismatch = yield* this.value(member, getMember(before, name), type);
+      if (mismatch !== undefined) return mismatch;
+    }
+    return undefined;
+  }
+}
+
+/** The others have their own decoding: quantities, times, int-or-string, raw JSON. */
+const scalars: Readonly<Partial<Record<LeafKind, readonly [name: string, kinds: string]>>> = {
+  string: ['string', 'string'],
+  int32: ['int32', 'int64'],
+  int64: ['int64', 'int64'],
+  double: ['number', 'int64 float64'],
+  bool: ['bool', 'bool'],
+};
+
+function leafMismatch(value: Json, leaf: LeafKind): string | undefined {
+  const [name, kinds] = scalars[leaf] ?? ['', ''];
+  if (kinds === '' || kinds.split(' ').includes(goKind(value))) return undefined;
+  return `cannot convert ${goType(value)} to ${name}`;
+}

@@ -1,0 +1,50 @@
+// DER (ITU-T X.690): the values of which certificates are made, as bytes. Reading it: crl.ts.
+
+export type Der = Uint8Array;
+
+const lengthOf = (bytes: number): number[] => {
+  if (bytes < 0x80) return [bytes];
+  const digits: number[] = [];
+  for (let rest = bytes; rest > 0; rest >>>= 8) digits.unshift(rest & 0xff);
+  return [0x80 | digits.length, ...digits];
+};
+
+/** A tag, the length of what follows, and that. */
+export function tagged(tag: number, ...content: readonly Der[]): Der {
+  const body = Buffer.concat(content);
+  return Buffer.concat([Uint8Array.of(tag, ...lengthOf(body.length)), body]);
+}
+
+export const sequence = (...items: readonly Der[]): Der => tagged(0x30, ...items);
+export const set = (...items: readonly Der[]): Der => tagged(0x31, ...items);
+export const truth: Der = Uint8Array.of(0x01, 1, 0xff);
+/** Big-endian, the first bit its sign. */
+export const integer = (bytes: Der): Der => tagged(0x02, bytes);
+export const octets = (bytes: Der): Der => tagged(0x04, bytes);
+export const text = (value: string): Der => tagged(0x0c, Buffer.from(value));
+/** `unused`: bits at the end that do not count. */
+export const bits = (bytes: Der, unused = 0): Der => tagged(0x03, Uint8Array.of(unused), bytes);
+/** [N], around whole values. */
+export const numbered = (tag: number, ...items: readonly Der[]): Der =>
+  tagged(0xa0 | tag, ...items);
+/** [N] instead of a plain value's own tag. */
+export const renamed = (tag: number, bytes: Der): Der => tagged(0x80 | tag, bytes);
+
+/** `2.5.29.17`: the first two numbers share a byte, of the others each byte but the last has its first bit set. */
+export function identifier(dotted: string): Der {
+  const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
+  const bytes = rest.flatMap((number) => {
+    const digits = [number & 0x7f];
+    for (let left = number >>> 7; left > 0; left >>>= 7) digits.unshift(0x80 | (left & 0x7f));
+    return digits;
+  });
+  return tagged(0x06, Uint8Array.of(first * 40 + second, ...bytes));
+}
+
+/** RFC 5280 §4.1.2.5: with two digits of the year until 2049. */
+export function time(ms: number): Der {
+  const digits = new Date(ms).toISOString().replace(/\.\d+|[-:T]/g, '');
+  return digits < '2050'
+    ? tagged(0x17, Buffer.from(digits.slice(2)))
+    : tagged(0x18, Buffer.from(digits));
+}

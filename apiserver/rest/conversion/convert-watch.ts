@@ -1,0 +1,130 @@
+// ConvertingSink: the events of a watch, converted on their way to the client. They go on in their order; while some are being
+// converted the watch waits.
+import { parseOwnJson } from '../../apimachinery/json/json.js';
+import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
+import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
+import type { WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
+import type { Codec } from '../../storage/codec.js';
+import type { ConvertedFields } from './field-selectors.js';
+
+export interface Converted {
+  readonly bytes: Uint8Array;
+}
+
+/** Undefined: none of them needs it. */
+export type Convert = (entries: readonly Converted[]) => Promise<readonly Converted[]> | undefined;
+
+export interface Conversion {
+  /** Of the version that is asked for. */
+  readonly codec: Codec;
+  readonly convert: Convert;
+  readonly selects: ConvertedFields['selects'];
+}
+
+export class ConvertingSink implements WatchSink {
+  readonly id?: string;
+  readonly #sink: WatchSink;
+  readonly #conversion: Conversion;
+  #sent: Promise<void> | undefined;
+
+  constructor(sink: WatchSink, conversion: Conversion) {
+    if (sink.id !== undefined) this.id = sink.id;
+    this.#sink = sink;
+    this.#conversion = conversion;
+  }
+
+  send(given: readonly WatchFrameEvent[]): boolean {
+    const { convert, selects, codec } = this.#conversion;
+    const events = given.map((event) => (event.type === 'BOOKMARK' ? ofKind(event, codec) : event));
+    const objects = events.filter(isOfObject).map(({ object }) => object);
+    const converting = convert(objects);
+    // Nearly always, where the version that is stored is watched.
+    if (this.#sent === undefined && selects === undefined && converting === undefined)
+      return this.#sink.send(events);
+    const before = this.#sent;
+    const sent = this.#sendConverted(
+      events,
+      converting ?? Promise.resolve(objects),
+      before,
+    ).finally(() => {
+      if (this.#sent === sent) this.#sent = undefined;
+    });
+    this.#sent = sent;
+    return false;
+  }
+
+  async drained(): Promise<void> {
+    if (this.#sent === undefined) await this.#sink.drained?.();
+    else await this.#sent;
+  }
+
+  end(): void {
+    void (this.#sent ?? Promise.resolve()).then(() => {
+      this.#sink.end();
+    });
+  }
+
+  async #sendConverted(
+    events: readonly WatchFrameEvent[],
+    converting: Promise<readonly Converted[]>,
+    others: Promise<void> | undefined,
+  ): Promise<void> {
+    try {
+      const made: WatchFrameEvent[] = [];
+      const afterwards = [...(await converting)];
+      const before = await this.#before(events);
+      await others;
+      for (const event of events) {
+        const object = isOfObject(event) ? afterwards.shift() : undefined;
+        const seen = object === undefined ? event : this.#seen(event, object, before.get(event));
+        if (seen !== undefined) made.push(seen);
+      }
+      if (made.length > 0 && !this.#sink.send(made)) await this.#sink.drained?.();
+    } catch {
+      // The client begins anew, and hears why from its list.
+      this.#sink.end();
+    }
+  }
+
+  /** How changed objects were, where the selection may have been another then. */
+  async #before(
+    events: readonly WatchFrameEvent[],
+  ): Promise<ReadonlyMap<WatchFrameEvent, Converted>> {
+    if (this.#conversion.selects === undefined) return new Map();
+    const changed = events.flatMap((event) =>
+      event.before === undefined ? [] : [{ event, was: event.before }],
+    );
+    const converted = (await this.#conversion.convert(changed.map(({ was }) => was))) ?? [];
+    return new Map(changed.map(({ event, was }, index) => [event, converted[index] ?? was]));
+  }
+
+  /** As Change.frameFor does it for objects that need no conversion. */
+  #seen(
+    { type }: WatchFrameEvent,
+    object: Converted,
+    before: Converted | undefined,
+  ): WatchFrameEvent | undefined {
+    const { selects, codec } = this.#conversion;
+    const is = selects === undefined || selects(object);
+    if (selects === undefined || before === undefined)
+      return is ? { type, object, frames: new Map() } : undefined;
+    const was = selects(before);
+    if (is) return { type: was ? type : 'ADDED', object, frames: new Map() };
+    if (!was) return undefined;
+    const bytes = codec.restamp(before.bytes, revisionOf(object));
+    return { type: 'DELETED', object: { bytes }, frames: new Map() };
+  }
+}
+
+const isOfObject = ({ type }: WatchFrameEvent): boolean => type !== 'ERROR' && type !== 'BOOKMARK';
+
+/** Go clients leave out a bookmark that is of another version than they watch, and wait for one that never comes. */
+function ofKind(bookmark: WatchFrameEvent, codec: Codec): WatchFrameEvent {
+  const text = new TextDecoder().decode(bookmark.object.bytes);
+  const object = parseOwnJson(text) as KubeObject; // as: it has the head of one
+  const bytes = codec.print(object, Number(object.metadata.resourceVersion));
+  return { ...bookmark, object: { bytes }, frames: new Map() };
+}
+
+const revisionOf = ({ bytes }: Converted): number =>
+  Number((parseOwnJson(metadataText(bytes)) as ObjectMeta).resourceVersion); // as: a served object's

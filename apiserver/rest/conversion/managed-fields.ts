@@ -1,0 +1,87 @@
+// Owners that wrote in another version of a custom resource: its webhook may call their fields something else, so what a write takes
+// from them is looked for in their version. Runs after the write's own version was settled (apiserver/patch/managed-fields/apply.ts).
+import { equalJson } from '../../apimachinery/json/json.js';
+import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
+import { isFromLongAnswer } from '../../apimachinery/json/large-value-marker.js';
+import type { Steps } from '../../apimachinery/incremental.js';
+import { askerOf } from '../../apimachinery/user-info.js';
+import type { Type } from '../../apimachinery/compiled-type.js';
+import { conflictError, conflictsOutside } from '../../patch/managed-fields/conflicts.js';
+import { bridgedManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.js';
+import { storedManagers, writeInSteps, type Managers } from '../../patch/managed-fields/managers.js';
+import {
+  changesBetween,
+  contested,
+  dispossess,
+  filterOf,
+  withoutManagedFields,
+} from '../../patch/managed-fields/ownership.js';
+import { setManagedFields } from '../../patch/managed-fields/update.js';
+import { typeOf } from '../../schema/compile-type.js';
+import { ownableFields } from '../managed-fields.js';
+import type { WriteCall } from '../rest-deps.js';
+
+/** An apply that is not forced is refused where it changes what they own. */
+export async function settleOtherVersions(
+  write: WriteCall,
+  old: KubeObject,
+  next: KubeObject,
+  ownership: 'record' | 'applied',
+): Promise<void> {
+  const { rest, resource, turns } = write;
+  const { converter, group, plural } = resource;
+  const entries = next.metadata.managedFields;
+  if (converter === undefined || entries === undefined || hasSameContent(old, next)) return;
+  const versions = new Set(entries.map(({ apiVersion }) => apiVersion));
+  const [before, after] = [withoutManagedFields(old), withoutManagedFields(next)];
+  for (const apiVersion of versions) {
+    const { version } = parseApiVersion(apiVersion ?? '');
+    const row = rest.catalog.find(group, version, plural);
+    if (apiVersion === undefined || row === undefined || version === resource.version) continue;
+    const asked = converter.convert([before, after], apiVersion, {
+      whom: askerOf(write.call.user),
+    });
+    // Upstream lets no update fail for the sake of its owners.
+    const converted = await (ownership === 'applied' ? asked : asked.catch(() => []));
+    const [theirOld, theirNext] = converted;
+    if (theirOld === undefined || theirNext === undefined) continue;
+    if (converted.some(isFromLongAnswer)) turns.expect(Infinity);
+    await turns.next();
+    const type = typeOf(row.schema, rest.types);
+    await turns.run(settle(write, next, { type, old: theirOld, next: theirNext }, ownership));
+  }
+}
+
+/** Metadata has the same fields in every version. */
+const hasSameContent = (one: KubeObject, other: KubeObject): boolean =>
+  equalJson({ ...one, metadata: null }, { ...other, metadata: null });
+
+interface View {
+  readonly type: Type;
+  readonly old: KubeObject;
+  readonly next: KubeObject;
+}
+
+function* settle(
+  write: WriteCall,
+  object: KubeObject,
+  { type, old, next }: View,
+  ownership: 'record' | 'applied',
+): Steps<void> {
+  const managers = storedManagers(object.metadata.managedFields);
+  const theirs: Managers = new Map();
+  for (const [id, manager] of managers)
+    if (manager.apiVersion === next.apiVersion) theirs.set(id, manager);
+  const changes = yield* changesBetween(type, old, next, filterOf(ownableFields(write)));
+  yield;
+  if (ownership === 'applied' && !write.parameters.force) {
+    const found = contested(theirs, changes, '');
+    const isBridged = found.size > 0 && write.manager === bridgedManager;
+    const conflicts = isBridged ? conflictsOutside(found, fieldsOfLastApplied(type, old)) : found;
+    if (conflicts.size > 0) throw conflictError(conflicts);
+  }
+  for (const id of theirs.keys()) managers.delete(id);
+  yield* dispossess(theirs, changes, '');
+  for (const [id, manager] of theirs) managers.set(id, manager);
+  setManagedFields(object, yield* writeInSteps(managers));
+}

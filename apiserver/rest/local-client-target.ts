@@ -1,0 +1,53 @@
+// What a call of the local client is about: the row of the catalog, and the place. Those who call may write JavaScript.
+import { inspect } from 'node:util';
+import { ApiError, badRequest } from '../apimachinery/api-error.js';
+import { parseApiVersion } from '../apimachinery/kube-object.js';
+import type { KindRef, ObjectRef } from '../apimachinery/local-client-types.js';
+import type { Catalog } from '../kinds/resource-registry.js';
+import type { Resource } from '../kinds/resource.js';
+
+export interface Target {
+  readonly resource: Resource;
+  readonly namespace: string | undefined;
+  readonly name: string | undefined;
+  readonly subresource?: string;
+}
+
+type Named = { readonly [Field in keyof KindRef]?: KindRef[Field] | undefined };
+
+/** One object, which may have no name yet. */
+export function targetOf(catalog: Catalog, ref: ObjectRef): Target {
+  const target = targetIn(catalog, ref);
+  const { name, namespace = 'default' } = isNamed(ref) ? ref : (ref.metadata ?? {});
+  return {
+    ...target,
+    namespace: target.resource.scope === 'Namespaced' ? namespace : undefined,
+    name,
+  };
+}
+
+/** All objects of a kind, in its namespace. Without one in that which is meant then; undefined: in all. */
+export function targetIn(catalog: Catalog, ref: Named, otherwise?: string): Target {
+  const given: unknown = ref;
+  if (typeof given !== 'object' || given === null) throw unfit(given);
+  const { apiVersion, kind, namespace = otherwise } = ref;
+  if (!isText(apiVersion) || !isText(kind)) throw unfit({ apiVersion, kind });
+  const { group, version } = parseApiVersion(apiVersion);
+  const resource = catalog.findKind(group, version, kind);
+  if (resource === undefined) {
+    const what = `no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}`;
+    throw new ApiError(404, 'NotFound', what);
+  }
+  const isNamespaced = resource.scope === 'Namespaced';
+  return { resource, namespace: isNamespaced ? namespace : undefined, name: undefined };
+}
+
+const unfit = (given: unknown): ApiError =>
+  badRequest(
+    `expected an object with apiVersion and kind, such as { apiVersion: 'v1', kind: 'Pod', name: 'web' }, not ${inspect(given)}`,
+  );
+
+const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
+
+const isNamed = (ref: ObjectRef): ref is KindRef & { readonly name: string } =>
+  ref.metadata === undefined && 'name' in ref;

@@ -1,0 +1,131 @@
+// Subresources that a kubelet or an endpoint would answer (log, exec, attach, port-forward, proxy). There is
+// none behind this server: the answers are those a real one gives when it cannot reach it.
+import { refusal } from '../../auth/authorization/authorizer.js';
+import { askingSenders } from '../../auth/authorization/impersonation.js';
+import type { AdmissionRequest } from '../../admission/chain.js';
+import { ApiError, badRequest, forbidden, serviceUnavailable } from '../../apimachinery/api-error.js';
+import type { GroupVersionKind, KubeObject } from '../../apimachinery/kube-object.js';
+import { children, text } from '../../kinds/validation/field-accessors.js';
+import { findObject } from '../verbs/get.js';
+import { callWith, type RestCall, type RestReply } from '../rest-request.js';
+import type { RestDeps } from '../rest-deps.js';
+import { checkLogOptions } from './log-options.js';
+
+export async function connect(rest: RestDeps, call: RestCall): Promise<RestReply> {
+  const { resource, subresource } = call;
+  if (subresource === 'log') checkLogOptions(call.name ?? '', call.query);
+  else await admit(rest, call);
+  if (call.verb === 'get' && streams.has(subresource)) await demandCreate(rest, call);
+  const { name, port } =
+    subresource === 'proxy' ? targetOf(call) : { name: call.name ?? '', port: '' };
+  const object = await findObject(rest, callWith(call, { name, query: new URLSearchParams() }));
+  if (resource.plural === 'services') {
+    const ports = children(object, 'spec', 'ports');
+    if (/^\d+$/.test(port) && !ports.some((one) => one['port'] === Number(port)))
+      throw serviceUnavailable(`no service port ${port} found for service "${name}"`);
+    throw serviceUnavailable(`no endpoints available for service "${name}"`);
+  }
+  if (resource.plural === 'nodes') {
+    throw serviceUnavailable(`error trying to reach service: no kubelet answers for node ${name}`);
+  }
+  if (takesContainer.has(subresource ?? '')) checkContainer(call, object);
+  const nodeName = text(object, 'spec', 'nodeName');
+  if (nodeName === '') {
+    // What has not run has said nothing.
+    if (subresource === 'log') return { type: 'nothing' };
+    throw badRequest(`pod ${name} does not have a host assigned`);
+  }
+  throw new ApiError(
+    500,
+    'InternalError',
+    `Internal error occurred: error dialing backend: no kubelet answers for node ${nodeName}`,
+  );
+}
+
+const streams: ReadonlySet<string | undefined> = new Set(['exec', 'attach', 'portforward']);
+
+/** A WebSocket begins with a GET, but who runs commands in a pod does not only read: he needs the right that a POST needs. */
+async function demandCreate(rest: RestDeps, call: RestCall): Promise<void> {
+  const { resource, subresource = '', namespace = '', name = '', user } = call;
+  const { group, version, plural } = resource;
+  const place = { group, version, plural, subresource, namespace, name };
+  const action = { user, verb: 'create', resource: place, path: '', waiter: call };
+  const decision = await askingSenders(rest.authorizer).authorize(action);
+  if (decision.allowed) return;
+  throw decision.error === undefined
+    ? forbidden(resource, name, decision.reason)
+    : refusal(action, decision);
+}
+
+const takesContainer: ReadonlySet<string> = new Set(['log', 'exec', 'attach']);
+
+/** The container that is meant: one that the Pod has, and the only one where none is named. */
+function checkContainer({ name = '', query }: RestCall, pod: KubeObject): void {
+  const lists = ['initContainers', 'containers', 'ephemeralContainers'];
+  const names = lists
+    .flatMap((list) => children(pod, 'spec', list))
+    .map((one) => text(one, 'name'));
+  const wanted = query.get('container') ?? '';
+  if (wanted === '' && children(pod, 'spec', 'containers').length > 1)
+    throw badRequest(
+      `a container name must be specified for pod ${name}, choose one of: [${names.join(' ')}]`,
+    );
+  if (wanted !== '' && !names.includes(wanted))
+    throw badRequest(`container ${wanted} is not valid for pod ${name}`);
+}
+
+/** Who is behind a proxy may be named with a port, and a scheme before that: `https:name:443`. */
+function targetOf({ resource, name: given = '' }: RestCall): { name: string; port: string } {
+  const parts = given.split(':');
+  const [scheme = '', name = '', port = ''] = parts.length === 3 ? parts : ['', ...parts];
+  if (parts.length > 3 || name === '' || !['', 'http', 'https'].includes(scheme))
+    throw badRequest(`invalid ${resource.singular} request ${JSON.stringify(given)}`);
+  return { name, port };
+}
+
+/** Webhooks and policies may forbid a connection (`kubectl exec`) before anybody looks for the pod. */
+async function admit(rest: RestDeps, call: RestCall): Promise<void> {
+  const {
+    resource,
+    subresource = '',
+    namespace,
+    name = '',
+    user,
+    warn,
+    annotate,
+    signal,
+    id,
+  } = call;
+  const request: AdmissionRequest = {
+    operation: 'CONNECT',
+    resource,
+    subresource,
+    namespace,
+    name,
+    object: connectionOptions(resource.subresources[subresource]?.kind, call.query),
+    oldObject: undefined,
+    user,
+    isDryRun: false,
+    options: () => null,
+    warn,
+    annotate,
+    signal,
+    id,
+    guards: [],
+  };
+  await rest.admission.mutate(request);
+  await rest.admission.validate(request);
+}
+
+const switches = ['stdin', 'stdout', 'stderr', 'tty'];
+
+/** PodExecOptions and its like: what the query says. */
+function connectionOptions(kind: GroupVersionKind | undefined, query: URLSearchParams): KubeObject {
+  const options: KubeObject = { kind: kind?.kind ?? '', apiVersion: 'v1', metadata: {} };
+  for (const name of switches)
+    if (query.has(name)) options[name] = /^(1|true)$/.test(query.get(name) ?? '');
+  for (const name of ['container', 'path']) if (query.has(name)) options[name] = query.get(name);
+  if (query.has('command')) options['command'] = query.getAll('command');
+  if (query.has('ports')) options['ports'] = query.getAll('ports').map(Number);
+  return options;
+}

@@ -1,0 +1,125 @@
+// serviceaccounts/token: a token for an account, which may be bound to a Pod, a Secret or a Node and end with it. What was asked
+// for comes back with the token; nothing is stored. Read next: apiserver/auth/authentication/service-account/token-authenticator.ts.
+import type { AdmissionRequest } from '../../admission/chain.js';
+import { child, integer, texts } from '../../kinds/validation/field-accessors.js';
+import { conflict, notFound } from '../../apimachinery/api-error.js';
+import { invalid, invalidObject, type FieldError } from '../../apimachinery/validation/field-error.js';
+import { stringifyJson } from '../../apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
+import { formatTime } from '../../apimachinery/time.js';
+import { optionsOf, writeParameters } from '../query-options.js';
+import { readBody, settleNamespace } from '../read-body.js';
+import type { RestCall, RestReply } from '../rest-request.js';
+import type { RestDeps } from '../rest-deps.js';
+import { boundObjects, findCore, type Bound } from './token-binding.js';
+
+const gvk = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
+const tokenRequest = { gvk, schemaName: 'io.k8s.api.authentication.v1.TokenRequest' };
+
+const hourSeconds = 3600;
+const secondsMin = 600;
+const secondsMax = 2 ** 32;
+/** What admission asks for on behalf of Pods: seven seconds more than anybody would. */
+const ofPodsSeconds = hourSeconds + 7;
+const yearSeconds = 365 * 24 * hourSeconds;
+
+export async function createToken(rest: RestDeps, call: RestCall): Promise<RestReply> {
+  const { fieldValidation, isDryRun } = writeParameters(call.query, 'CreateOptions');
+  const request = await readBody(rest, call, tokenRequest, fieldValidation);
+  settleNamespace(call, request);
+  const spec = (request['spec'] ??= {}) as JsonObject; // as: checked by its schema
+  spec['expirationSeconds'] ??= hourSeconds;
+  const admitted = admissionOf(call, request, isDryRun);
+  await rest.admission.mutate(admitted);
+  const { name = '', namespace = '' } = call;
+  refuse(nameError(request, name), name);
+  const account = await findCore(rest, 'serviceaccounts', namespace, name);
+  if (account === undefined) throw notFound(call.resource, name);
+  const { uid = '' } = account.metadata;
+  checkUid(request, name, uid);
+  if (texts(spec, 'audiences').length === 0)
+    spec['audiences'] = [...rest.accountTokens.rules.audiences];
+  const nowMs = rest.clock.now();
+  spec['boundObjectRef'] ??= null;
+  const place = { name, namespace, uid, creationTimestamp: formatTime(nowMs) };
+  request.metadata = { ...request.metadata, ...place };
+  refuse(secondsError(integer(spec, 'expirationSeconds')), '');
+  await rest.admission.validate(admitted);
+  const bound = await boundObjects(rest, call, child(spec, 'boundObjectRef'));
+  const token = await issue(rest, call, account, spec, bound);
+  const expiresMs = nowMs + integer(spec, 'expirationSeconds') * 1000;
+  const status = { token, expirationTimestamp: formatTime(expiresMs) };
+  const { kind, apiVersion, metadata } = request;
+  const answer = { kind, apiVersion, metadata, spec, status };
+  const bytes = new TextEncoder().encode(stringifyJson(answer));
+  return { type: 'object', code: 201, entry: { bytes } };
+}
+
+const admissionOf = (
+  { resource, subresource, namespace, name = '', query, user, warn, signal, id }: RestCall,
+  object: KubeObject,
+  isDryRun: boolean,
+): AdmissionRequest => ({
+  ...{ operation: 'CREATE', resource, subresource, namespace, name, object, oldObject: undefined },
+  ...{ user, isDryRun, warn, signal, id, guards: [] },
+  options: () => optionsOf('CreateOptions', query),
+});
+
+/** A request may say which account it is for, and then must say the one of the URL. */
+function nameError({ metadata }: KubeObject, expected: string): FieldError | undefined {
+  const { name = '' } = metadata;
+  if (name === '' || name === expected) return undefined;
+  return invalid('metadata.name', name, 'must match the service account name if specified');
+}
+
+/** Who says which account he means gets nothing for another one of that name. */
+function checkUid({ metadata }: KubeObject, name: string, uid: string): void {
+  const { uid: asked = '' } = metadata;
+  if (asked === '' || asked === uid) return;
+  const why = `the UID in the token request (${asked}) does not match the UID of the service account (${uid})`;
+  throw conflict({ group: gvk.group, plural: gvk.kind }, name, why);
+}
+
+function secondsError(seconds: number): FieldError | undefined {
+  if (seconds >= secondsMin && seconds <= secondsMax) return undefined;
+  const why = seconds < secondsMin ? 'less than 10 minutes' : `larger than 2^32 seconds`;
+  return invalid('spec.expirationSeconds', seconds, `may not specify a duration ${why}`);
+}
+
+function refuse(error: FieldError | undefined, name: string): void {
+  if (error !== undefined) throw invalidObject(gvk, name, [error]);
+}
+
+/** Shortens `spec` to what is allowed. */
+async function issue(
+  { accountTokens, clock, newUid }: RestDeps,
+  { warn, annotate }: RestCall,
+  { metadata: { name = '', namespace = '', uid = '' } }: KubeObject,
+  spec: JsonObject,
+  bound: Bound,
+): Promise<string> {
+  const { secondsMax: allowed, audiences: own, extendsExpiration } = accountTokens.rules;
+  let seconds = integer(spec, 'expirationSeconds');
+  if (allowed > 0 && seconds > allowed) {
+    warn(`requested expiration of ${seconds} seconds shortened to ${allowed} seconds`);
+    spec['expirationSeconds'] = seconds = allowed;
+  }
+  const audiences = texts(spec, 'audiences');
+  const isForApi = audiences.every((one) => own.includes(one));
+  const isExtended =
+    extendsExpiration && bound.pod !== undefined && seconds === ofPodsSeconds && isForApi;
+  const now = Math.floor(clock.now() / 1000);
+  const id = newUid();
+  annotate?.('authentication.kubernetes.io/issued-credential-id', `JTI=${id}`);
+  return accountTokens.issue({
+    id,
+    audiences,
+    issuedAt: now,
+    notBefore: now,
+    expiresAt: now + (isExtended ? yearSeconds : seconds),
+    namespace,
+    account: { name, uid },
+    ...bound,
+    ...(isExtended && { warnAfter: now + seconds }),
+  });
+}

@@ -1,0 +1,139 @@
+// BuiltInChecks: what the facts of the built-in types demand of an object. Each definition's check is code that ajv made
+// while the program was built (compile-validators.ts); it is loaded when a value of its type is first met. Where a quick test
+// in it fails, it calls the method of Walk that has the keyword's name. Findings are told in Kubernetes' words, at Go's
+// field paths, in the order of the type's members.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { runInThisContext } from 'node:vm';
+import {
+  cutShort,
+  duplicate,
+  invalid,
+  notSupported,
+  required,
+  tooMany,
+  violationsMax,
+  type FieldError,
+} from '../apimachinery/validation/field-error.js';
+import type { Json, JsonObject } from '../apimachinery/kube-object.js';
+import { bundlePath } from '../paths.js';
+import { typeOf } from './compile-type.js';
+import { repeatedItems } from './unique-items.js';
+import { comparePlaces, placeOf } from './field-path.js';
+import { missedPaths, type Choices } from './json-schema.js';
+import { misfitOf, type ValueKind } from './type-mismatch.js';
+import type { SchemaName, TypeRegistry } from './type-registry.js';
+
+type Check = (this: Walk, value: Json, at: { readonly instancePath: string }) => void;
+
+export class BuiltInChecks {
+  readonly #types: TypeRegistry;
+  readonly #checks = new Map<SchemaName, Check>();
+  #source: string | undefined;
+
+  constructor(types: TypeRegistry) {
+    this.#types = types;
+  }
+
+  /** Every violation, in the order of the type's members. `schemaName` is a built-in type's. */
+  check(object: JsonObject, schemaName: SchemaName): FieldError[] {
+    const walk = new Walk(this, this.#types);
+    walk.struct(object, schemaName, '');
+    return walk.violations(schemaName);
+  }
+
+  of(name: SchemaName): Check {
+    const known = this.#checks.get(name);
+    if (known !== undefined) return known;
+    this.#source ??= readFileSync(bundlePath('type-checks.txt'), 'latin1');
+    const head = `\n${name}\t`;
+    const at = this.#source.indexOf(head);
+    assert(at >= 0, `no check was built for ${name}`);
+    const text = this.#source.slice(at + head.length, this.#source.indexOf('\n', at + 1));
+    const check = runInThisContext(`(${text})`, { filename: name }) as Check; // as: compile-validators.ts made it
+    this.#checks.set(name, check);
+    return check;
+  }
+}
+
+interface Finding {
+  /** JSON pointer. */
+  readonly pointer: string;
+  readonly errorAt: (field: string) => FieldError;
+}
+
+/** One walk over an object; its methods are called by the checks. */
+class Walk {
+  readonly #checks: BuiltInChecks;
+  readonly #types: TypeRegistry;
+  readonly #found: Finding[] = [];
+  /** The definition whose check runs. */
+  #owner: SchemaName = '';
+
+  constructor(checks: BuiltInChecks, types: TypeRegistry) {
+    this.#checks = checks;
+    this.#types = types;
+  }
+
+  violations(schemaName: SchemaName): FieldError[] {
+    if (this.#found.length === 0) return [];
+    const type = typeOf(schemaName, this.#types);
+    const errors = this.#found
+      .map(({ pointer, errorAt }) => ({ errorAt, ...placeOf(pointer, type) }))
+      .sort((a, b) => comparePlaces(a.ranks, b.ranks))
+      .map(({ field, errorAt }) => errorAt(field));
+    return this.#isFull ? [...errors, cutShort] : errors;
+  }
+
+  get #isFull(): boolean {
+    return this.#found.length >= violationsMax;
+  }
+
+  #tell(pointer: string, errorAt: (field: string) => FieldError): void {
+    if (!this.#isFull) this.#found.push({ pointer, errorAt });
+  }
+
+  struct(value: Json, name: SchemaName, pointer: string): void {
+    if (this.#isFull) return;
+    const outer = this.#owner;
+    this.#owner = name;
+    this.#checks.of(name).call(this, value, { instancePath: pointer });
+    this.#owner = outer;
+  }
+
+  needs(member: string, pointer: string): void {
+    for (const path of missedPaths(this.#owner, member, this.#types))
+      this.#tell([pointer, ...path].join('/'), (field) => required(field));
+  }
+
+  /** The decoder refuses these first; here they can only come from a part of the server itself. */
+  is(value: Json, kind: ValueKind, pointer: string): void {
+    const misfit = misfitOf(value, kind);
+    if (misfit !== undefined) this.#tell(pointer, (field) => ({ ...misfit, field }));
+  }
+
+  choices(value: Json, { supported }: Choices, pointer: string): void {
+    if (typeof value === 'string')
+      this.#tell(pointer, (field) => notSupported(field, value, supported));
+  }
+
+  atLeast(value: Json, bound: number, pointer: string): void {
+    this.#tell(pointer, (field) =>
+      invalid(field, value, `must be greater than or equal to ${bound}`),
+    );
+  }
+
+  atMost(value: Json, bound: number, pointer: string): void {
+    this.#tell(pointer, (field) => invalid(field, value, `must be less than or equal to ${bound}`));
+  }
+
+  itemsMax(list: readonly Json[], max: number, pointer: string): void {
+    this.#tell(pointer, (field) => tooMany(field, list.length, max));
+  }
+
+  distinct(list: readonly Json[], member: string, pointer: string): void {
+    const below = member === '' ? '' : `.${member}`;
+    for (const { index, value } of repeatedItems(list, member, violationsMax))
+      this.#tell(`${pointer}/${index}`, (item) => duplicate(item + below, value));
+  }
+}

@@ -1,0 +1,284 @@
+// typeOf: the Type (apiserver/apimachinery/compiled-type.ts) of a definition, compiled from its schema when first asked for. Decoding follows Go's
+// API types, ownership kube-openapi's schemaconv.
+import type { SchemaNode } from '../apimachinery/schema-node.js';
+import {
+  anything,
+  opaque,
+  type Default,
+  type Field,
+  type LeafKind,
+  type ListType,
+  type MapType,
+  type ScalarType,
+  type Type,
+} from '../apimachinery/compiled-type.js';
+import { defaultsOf, holdsDefaults } from './default-values.js';
+import { goStringType } from './go-types.js';
+import { listOf } from './list-type.js';
+import { kubernetesTypes, refName, type SchemaName, type TypeRegistry } from './type-registry.js';
+import { zeroStruct } from './zero-values.js';
+
+export const objectMetaName: SchemaName = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
+
+export const typeOf = (name: SchemaName, types: TypeRegistry): Type =>
+  types.derived(compileDefinition, name);
+
+/** What every object has, custom resources and those embedded in them, too. */
+export const objectMeta = (): Type => typeOf(objectMetaName, kubernetesTypes);
+
+const leaf = (kind: LeafKind, goType: string, scalar: ScalarType): Type => ({
+  goType,
+  leaf: kind,
+  scalar,
+  map: undefined,
+  list: undefined,
+});
+const text = leaf('string', 'string', 'string');
+const bytes = leaf('bytes', '[]uint8', 'string');
+const int32 = leaf('int32', 'int32', 'numeric');
+const int64 = leaf('int64', 'int64', 'numeric');
+const double = leaf('double', 'float64', 'numeric');
+const bool = leaf('bool', 'bool', 'boolean');
+const quantity = leaf('quantity', 'resource.Quantity', 'untyped');
+const intOrString = leaf('int-or-string', 'intstr.IntOrString', 'untyped');
+
+const apiextensions = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1';
+
+/** A schema, or something simpler in its place. */
+const schemaOr = (goType: string): Type => ({
+  ...anything,
+  goType,
+  get objectsAs() {
+    return typeOf(`${apiextensions}.JSONSchemaProps`, kubernetesTypes);
+  },
+});
+
+/** Definitions whose Go types decode themselves. */
+const ownForms: Readonly<Record<SchemaName, Type>> = {
+  'io.k8s.apimachinery.pkg.api.resource.Quantity': quantity,
+  'io.k8s.apimachinery.pkg.apis.meta.v1.Time': leaf('time', 'v1.Time', 'untyped'),
+  'io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime': leaf('micro-time', 'v1.MicroTime', 'untyped'),
+  'io.k8s.apimachinery.pkg.util.intstr.IntOrString': intOrString,
+  [`${apiextensions}.JSONSchemaPropsOrArray`]: schemaOr('v1.JSONSchemaPropsOrArray'),
+  [`${apiextensions}.JSONSchemaPropsOrBool`]: schemaOr('v1.JSONSchemaPropsOrBool'),
+  'io.k8s.apimachinery.pkg.runtime.RawExtension': opaque,
+  'io.k8s.apimachinery.pkg.apis.meta.v1.FieldsV1': { ...opaque, goType: 'v1.FieldsV1' },
+};
+
+/** Where a node stands. */
+interface Place {
+  readonly types: TypeRegistry;
+  readonly isBuiltIn: boolean;
+  /** `v1.PodSpec.restartPolicy`: what messages call a struct, and by which Go's names of strings are found. */
+  readonly where: string;
+  /** A node around it allows members nobody declared; this does not reach through a $ref. */
+  readonly isOpen: boolean;
+}
+
+/** `io.k8s.api.core.v1.PodSpec` -> `v1.PodSpec`. */
+const placeOf = (name: SchemaName, types: TypeRegistry): Place => ({
+  types,
+  isBuiltIn: types.isBuiltIn(name),
+  where: name.split('.').slice(-2).join('.'),
+  isOpen: false,
+});
+
+function compileDefinition(name: SchemaName, types: TypeRegistry): Type {
+  const known = ownForms[name];
+  if (known !== undefined) return known;
+  const node = types.get(name);
+  const place = placeOf(name, types);
+  if (!place.isBuiltIn) return structOf(new CompiledMap(node, place, 'struct', 'root'), place);
+  // Types without members are real empty structs, but for apiextensions' own JSON types, which have no `type`.
+  const isStruct =
+    node.properties !== undefined || (node.type === 'object' && place.where !== 'v1.Patch');
+  return isStruct ? structOf(new CompiledMap(node, place, 'struct'), place) : anything;
+}
+
+const structOf = (map: MapType, { where }: Place): Type => ({
+  goType: where,
+  leaf: undefined,
+  scalar: undefined,
+  map,
+  list: undefined,
+});
+
+function compileNode(node: SchemaNode, place: Place): Type {
+  const name = refName(node);
+  if (name !== undefined) return referred(node, name, place.types);
+  if (node['x-kubernetes-int-or-string'] === true) return intOrString;
+  switch (node.type) {
+    case 'string': {
+      if (node.format === 'byte') return bytes;
+      const isPlain = node.format === undefined || node.format === '';
+      return leaf('string', goStringType(place.where), isPlain ? 'string' : 'untyped');
+    }
+    case 'integer':
+      return node.format === 'int32' ? int32 : int64;
+    case 'number':
+      return double;
+    case 'boolean':
+      return bool;
+    case 'array': {
+      const list = compileList(node, place);
+      const goType = `[]${list.item.goType}`;
+      return { goType, leaf: undefined, scalar: undefined, map: undefined, list };
+    }
+    case 'object':
+      return compileObject(node, place);
+    default:
+      return { ...compileObject(node, place), scalar: 'untyped', list: compileList(node, place) };
+  }
+}
+
+/** A field may say of the struct it refers to that it is atomic, or granular. */
+function referred(node: SchemaNode, name: SchemaName, types: TypeRegistry): Type {
+  const mapType = node['x-kubernetes-map-type'];
+  if (mapType === undefined) return typeOf(name, types);
+  const place = placeOf(name, types);
+  const definition = { ...types.get(name), 'x-kubernetes-map-type': mapType };
+  return structOf(new CompiledMap(definition, place, 'struct'), place);
+}
+
+function compileObject(node: SchemaNode, place: Place): Type {
+  const form = formOf(node);
+  const isResource = node['x-kubernetes-embedded-resource'] === true;
+  const map = new CompiledMap(node, place, form, isResource ? 'embedded' : undefined);
+  if (form === 'struct') return structOf(map, place);
+  if (form === 'any') return { ...anything, scalar: undefined, map, list: undefined };
+  const goType =
+    map.others === quantity ? 'v1.ResourceList' : `map[string]${map.others?.goType ?? ''}`;
+  return { goType, leaf: undefined, scalar: undefined, map, list: undefined };
+}
+
+type Form = 'struct' | 'map' | 'any';
+
+function formOf(node: SchemaNode): Form {
+  const { additionalProperties, properties, type } = node;
+  if (properties !== undefined) return 'struct';
+  if (type === undefined) return 'any';
+  if (node['x-kubernetes-embedded-resource'] === true) return 'struct';
+  if (typeof additionalProperties === 'object') return 'map';
+  return additionalProperties === true || keepsUnknown(node) ? 'any' : 'struct';
+}
+
+const keepsUnknown = (node: SchemaNode): boolean =>
+  node['x-kubernetes-preserve-unknown-fields'] === true;
+
+/** Members are compiled on first use: most of a big type is never met, and types may hold themselves. */
+class CompiledMap implements MapType {
+  readonly isStruct: boolean;
+  readonly isAtomic: boolean;
+  readonly keepsUnknown: boolean;
+  readonly #node: SchemaNode;
+  readonly #place: Place;
+  readonly #resource: 'root' | 'embedded' | undefined;
+  #fields: ReadonlyMap<string, Field> | undefined;
+  #zeros: MapType['zeros'] | undefined;
+  #others: Type | 'none' | undefined;
+  #defaults: ReadonlyMap<string, Default> | undefined;
+  #withDefaultsBelow: ReadonlyMap<string, Type> | undefined;
+
+  constructor(node: SchemaNode, place: Place, form: Form, resource?: 'root' | 'embedded') {
+    this.isStruct = form === 'struct';
+    this.isAtomic = node['x-kubernetes-map-type'] === 'atomic' && resource !== 'root';
+    this.keepsUnknown = keepsUnknown(node);
+    this.#node = node;
+    this.#place = { ...place, isOpen: place.isOpen || this.keepsUnknown };
+    this.#resource = resource;
+  }
+
+  get fields(): ReadonlyMap<string, Field> {
+    return (this.#fields ??= this.#compileFields());
+  }
+
+  get zeros(): MapType['zeros'] {
+    const { isBuiltIn, types } = this.#place;
+    return (this.#zeros ??= Object.entries(isBuiltIn ? zeroStruct(this.#node, types) : {}).map(
+      ([name, value = null]) => ({ name, value }),
+    ));
+  }
+
+  get others(): Type | undefined {
+    this.#others ??= this.#compileOthers() ?? 'none';
+    return this.#others === 'none' ? undefined : this.#others;
+  }
+
+  get dropsNulls(): boolean {
+    const { additionalProperties: other } = this.#node;
+    if (this.#place.isBuiltIn || typeof other !== 'object') return false;
+    return other['nullable'] !== true && other.default === undefined;
+  }
+
+  get defaults(): ReadonlyMap<string, Default> {
+    // What a built-in kind's fields are when they are absent, its own tables say (apiserver/kinds/validation/defaults.ts).
+    return (this.#defaults ??= this.#place.isBuiltIn ? new Map() : defaultsOf(this.#node));
+  }
+
+  get withDefaultsBelow(): ReadonlyMap<string, Type> {
+    const { types } = this.#place;
+    return (this.#withDefaultsBelow ??= new Map(
+      Object.entries(this.#node.properties ?? {})
+        .filter(([, node]) => holdsDefaults(node, types))
+        .map(([name, node]) => [name, this.#typeWithDefaults(name, node)]),
+    ));
+  }
+
+  /** A definition may say what an embedded resource's metadata is by default, though its type is always the same. */
+  #typeWithDefaults(name: string, node: SchemaNode): Type {
+    const known = this.fields.get(name)?.type;
+    const isHeader = this.#resource !== undefined && known === objectMeta();
+    return known === undefined || isHeader ? compileNode(node, this.#place) : known;
+  }
+
+  #compileOthers(): Type | undefined {
+    const { additionalProperties, properties } = this.#node;
+    if (typeof additionalProperties === 'object')
+      return compileNode(additionalProperties, this.#place);
+    if (additionalProperties !== undefined) return additionalProperties ? anything : undefined;
+    return this.#place.isOpen || Object.keys(properties ?? {}).length === 0 ? anything : undefined;
+  }
+
+  #compileFields(): ReadonlyMap<string, Field> {
+    const required = new Set(this.#node.required);
+    const omitted = new Set(this.#node['x-omitted-zeros']);
+    const fields = new Map<string, Field>();
+    for (const [name, node] of Object.entries(this.#node.properties ?? {})) {
+      const { types, where } = this.#place;
+      const resolved = types.resolve(node);
+      const strategies =
+        node['x-kubernetes-patch-strategy'] ?? resolved['x-kubernetes-patch-strategy'];
+      fields.set(name, {
+        type: compileNode(node, { ...this.#place, where: `${where}.${name}` }),
+        element: `f:${name}`,
+        zero: this.zeros.find((zero) => zero.name === name)?.value,
+        isRequired: required.has(name),
+        omitsZero: omitted.has(name),
+        isNullable: node['nullable'] === true,
+        patchStrategy: strategies?.split(',').find((strategy) => strategy !== 'retainKeys') ?? '',
+        retainsKeys: strategies?.includes('retainKeys') === true,
+        patchMergeKey:
+          node['x-kubernetes-patch-merge-key'] ?? resolved['x-kubernetes-patch-merge-key'] ?? '',
+      });
+    }
+    if (this.#resource !== undefined) this.#addHeader(fields);
+    return fields;
+  }
+
+  /** What every resource has, whatever its schema says of it. */
+  #addHeader(fields: Map<string, Field>): void {
+    const header = { isRequired: false, isNullable: false, patchStrategy: '', patchMergeKey: '' };
+    const zero = this.#resource === 'root' ? {} : undefined;
+    fields.set('apiVersion', { ...header, type: text, element: 'f:apiVersion', zero: undefined });
+    fields.set('kind', { ...header, type: text, element: 'f:kind', zero: undefined });
+    fields.set('metadata', { ...header, type: objectMeta(), element: 'f:metadata', zero });
+  }
+}
+
+const compileList = (node: SchemaNode, place: Place): ListType =>
+  listOf(
+    node,
+    node.items === undefined ? anything : compileNode(node.items, place),
+    place.types,
+    place.isBuiltIn,
+  );

@@ -1,0 +1,252 @@
+// decodeProblem: what Go's JSON decoder would say of an object that does not fit its type, with its precedence: a
+// failing UnmarshalJSON (quantities, times) ends decoding and is reported, else the first misfit in document order.
+import type { WholeFloat } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { quantityError, quantityText } from '../apimachinery/quantity.js';
+import { timeError } from '../apimachinery/time.js';
+import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
+
+/** Undefined when it fits. */
+export function decodeProblem(value: Json, type: Type): string | undefined {
+  const walk = new DecodeWalk();
+  walk.check(value, type);
+  return walk.fatal ?? walk.saved;
+}
+
+/** As decodeProblem, of one member: the others are not Go's matter. */
+export function memberProblem(
+  object: JsonObject,
+  name: string,
+  { goType, map }: Type,
+): string | undefined {
+  const field = map?.fields.get(name);
+  if (field === undefined) return undefined;
+  const walk = new DecodeWalk();
+  walk.member(object[name], name, field.type, goType);
+  return walk.fatal ?? walk.saved;
+}
+
+/** Go's decoder rejects `45.0` in an integer field. Returns its message, or undefined. */
+export function wholeFloatProblem({ path, literal }: WholeFloat, root: Type): string | undefined {
+  let type: Type | undefined = root;
+  let struct = '';
+  const fields: string[] = [];
+  for (const step of path) {
+    const parent: Type = type.objectsAs ?? type;
+    if (parent.leaf !== undefined) return undefined;
+    if (typeof step === 'number') type = parent.list?.item;
+    else if (parent.map?.isStruct === true) {
+      struct = parent.goType.slice(parent.goType.lastIndexOf('.') + 1);
+      fields.push(step);
+      type = parent.map.fields.get(step)?.type;
+    } else type = parent.map?.others;
+    if (type === undefined) return undefined;
+  }
+  const goType = type.leaf === 'int-or-string' ? 'int32' : type.leaf;
+  if (goType !== 'int32' && goType !== 'int64') return undefined;
+  return `json: cannot unmarshal number ${literal} into Go struct field ${struct}.${fields.join('.')} of type ${goType}`;
+}
+
+const int32Min = -(2 ** 31);
+const int32Max = 2 ** 31 - 1;
+const int64Min = -(2n ** 63n);
+const int64Max = 2n ** 63n - 1n;
+
+interface Misfit {
+  /** What was met, as `number 1.5`. */
+  readonly what: string;
+  readonly goType: string;
+}
+
+class DecodeWalk {
+  fatal: string | undefined;
+  saved: string | undefined;
+  misfit: Misfit | undefined;
+  readonly #path: string[] = [];
+  /** Go's name of the struct that is being read: `v1.PodSpec`. */
+  #struct = '';
+
+  check(value: Json | undefined, type: Type): void {
+    if (value === null || value === undefined || this.fatal !== undefined) return;
+    const { goType, leaf, list, map, objectsAs } = type;
+    if (objectsAs !== undefined) this.#inside(value, objectsAs, goType);
+    else if (leaf !== undefined) this.#leaf(value, leaf, goType);
+    else if (map !== undefined) {
+      if (!isJsonObject(value)) this.#misfit(describe(value), goType);
+      else if (map.isStruct) this.#members(value, map, goType);
+      else if (map.others !== undefined)
+        for (const key of Object.keys(value)) this.check(value[key], map.others);
+    } else if (list !== undefined) {
+      if (Array.isArray(value)) for (const item of value) this.check(item, list.item);
+      else this.#misfit(describe(value), goType);
+    }
+  }
+
+  /** Read by a decoder of its own, whose places nobody is told. */
+  #inside(value: Json, type: Type, goType: string): void {
+    if (isJsonObject(value)) {
+      const inner = new DecodeWalk();
+      inner.check(value, type);
+      this.fatal = inner.fatal;
+      if (inner.misfit !== undefined) this.#misfit(inner.misfit.what, inner.misfit.goType);
+    } else if (goType.endsWith('OrBool') && typeof value !== 'boolean')
+      this.fatal = 'boolean or JSON schema expected';
+  }
+
+  #members(value: JsonObject, map: MapType, goType: string): void {
+    const outer = this.#struct;
+    for (const key of Object.keys(value)) {
+      const field = map.fields.get(key);
+      if (field !== undefined) this.member(value[key], key, field.type, goType);
+    }
+    this.#struct = outer;
+  }
+
+  member(value: Json | undefined, name: string, type: Type, struct: string): void {
+    this.#struct = struct;
+    this.#path.push(name);
+    this.check(value, type);
+    this.#path.pop();
+  }
+
+  #leaf(value: Json, kind: LeafKind, goType: string): void {
+    switch (kind) {
+      case 'string':
+        if (typeof value !== 'string') this.#misfit(describe(value), goType);
+        return;
+      case 'bool':
+        if (typeof value !== 'boolean') this.#misfit(describe(value), goType);
+        return;
+      case 'int32':
+      case 'int64':
+        this.#integer(value, kind);
+        return;
+      case 'double':
+        if (typeof value !== 'number' && typeof value !== 'bigint')
+          this.#misfit(describe(value), goType);
+        return;
+      case 'bytes':
+        this.#bytes(value, goType);
+        return;
+      case 'any':
+        return;
+      default:
+        this.fatal = unmarshalError(value, kind);
+    }
+  }
+
+  #integer(value: Json, kind: IntegerKind): void {
+    if (typeof value !== 'number' && typeof value !== 'bigint') this.#misfit(describe(value), kind);
+    else if (!isInteger(value, kind)) this.#misfit(`number ${value}`, kind);
+  }
+
+  /** Go decodes `[]byte` from a base64 string or from an array of numbers. */
+  #bytes(value: Json, goType: string): void {
+    if (Array.isArray(value)) {
+      for (const item of value) if (item !== null) this.#integer(item, 'uint8');
+      return;
+    }
+    if (typeof value !== 'string') {
+      this.#misfit(describe(value), goType);
+      return;
+    }
+    const at = illegalBase64(value);
+    if (at !== undefined) this.saved ??= `illegal base64 data at input byte ${at}`;
+  }
+
+  #misfit(what: string, goType: string): void {
+    if (this.saved !== undefined) return;
+    this.misfit = { what, goType };
+    const struct = this.#struct.slice(this.#struct.lastIndexOf('.') + 1);
+    const place =
+      this.#path.length === 0
+        ? `Go value of type ${goType}`
+        : `Go struct field ${struct}.${this.#path.join('.')} of type ${goType}`;
+    this.saved = `json: cannot unmarshal ${what} into ${place}`;
+  }
+}
+
+type IntegerKind = 'uint8' | 'int32' | 'int64';
+
+function isInteger(value: number | bigint, kind: IntegerKind): boolean {
+  if (kind === 'uint8') return Number.isInteger(value) && value >= 0 && value <= 255;
+  if (kind === 'int32')
+    return Number.isInteger(value) && Number(value) >= int32Min && Number(value) <= int32Max;
+  if (typeof value === 'bigint') return value >= int64Min && value <= int64Max;
+  return Number.isSafeInteger(value);
+}
+
+/** What kind of JSON value Go says it met. */
+function describe(value: Json): string {
+  if (typeof value === 'string') return 'string';
+  if (typeof value === 'boolean') return 'bool';
+  if (typeof value === 'number' || typeof value === 'bigint') return 'number';
+  return Array.isArray(value) ? 'array' : 'object';
+}
+
+/** What the types with an UnmarshalJSON of their own say. */
+function unmarshalError(
+  value: Json,
+  kind: 'quantity' | 'int-or-string' | 'time' | 'micro-time' | 'raw',
+): string | undefined {
+  const misfit = (what: string, goType: string): string =>
+    `json: cannot unmarshal ${what} into Go value of type ${goType}`;
+  switch (kind) {
+    case 'quantity':
+      return quantityError(quantityText(value));
+    case 'int-or-string':
+      if (typeof value === 'string') return undefined;
+      if (typeof value !== 'number' && typeof value !== 'bigint')
+        return misfit(describe(value), 'int32');
+      return isInteger(value, 'int32') ? undefined : misfit(`number ${value}`, 'int32');
+    case 'time':
+    case 'micro-time':
+      if (typeof value !== 'string') return misfit(describe(value), 'string');
+      return timeError(value, kind === 'time' ? 'time' : 'microTime');
+    case 'raw':
+      return undefined;
+  }
+}
+
+const isBase64Digit = new Uint8Array(128);
+for (const digit of Buffer.from('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'))
+  isBase64Digit[digit] = 1;
+const [newline, carriageReturn, padding] = [0x0a, 0x0d, 0x3d];
+
+/**
+ * Node passes over what is no digit, and the result is shorter then. It takes two digits more than Go, and of a character beyond ASCII it
+ * sees the last byte only: 'Ł' is an 'A' to it.
+ */
+const isPlainBase64 = (text: string): boolean =>
+  text.length % 4 === 0 &&
+  Buffer.byteLength(text) === text.length &&
+  Buffer.from(text, 'base64').length === Buffer.byteLength(text, 'base64') &&
+  !text.includes('-') &&
+  !text.includes('_');
+
+/**
+ * Offset Go's decoder complains about; undefined for good base64. Line breaks are allowed anywhere. No regular expression: over megabytes
+ * it would run out of stack.
+ */
+function illegalBase64(text: string): number | undefined {
+  if (isPlainBase64(text)) return undefined;
+  let digits = 0;
+  let quantumStart = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (isBase64Digit[code] === 1) {
+      if ((digits & 3) === 0) quantumStart = at;
+      digits++;
+    } else if (code === padding) return badPadding(text, at, digits & 3);
+    else if (code !== newline && code !== carriageReturn) return at;
+  }
+  return (digits & 3) === 0 ? undefined : quantumStart;
+}
+
+function badPadding(text: string, first: number, digits: number): number | undefined {
+  if (digits < 2) return first;
+  const rest = text.slice(first).replaceAll(/[\r\n]/g, '');
+  const padding = digits === 2 ? '==' : '=';
+  if (rest === padding) return undefined;
+  return rest === '=' ? text.length : first + padding.length;
+}

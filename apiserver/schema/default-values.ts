@@ -1,0 +1,38 @@
+// The defaults that a custom resource's schema names: of the members of one struct, and whether there are any at all
+// below a node. Built-in types have tables of their own, in kinds/.
+import { stringifyJson } from '../apimachinery/json/json.js';
+import type { Json } from '../apimachinery/kube-object.js';
+import type { SchemaNode } from '../apimachinery/schema-node.js';
+import type { Default } from '../apimachinery/compiled-type.js';
+import { refName, type TypeRegistry } from './type-registry.js';
+
+export function defaultsOf(node: SchemaNode): ReadonlyMap<string, Default> {
+  const defaults = new Map<string, Default>();
+  for (const [name, child] of Object.entries(node.properties ?? {})) {
+    const value = child.default as Json | undefined; // as: a schema is JSON
+    if (value !== undefined)
+      defaults.set(name, { value, bytes: stringifyJson({ [name]: value }).length });
+  }
+  return defaults;
+}
+
+const known = new WeakMap<SchemaNode, boolean>();
+
+/** Whether anything below the node has a default. */
+export function holdsDefaults(node: SchemaNode, types: TypeRegistry): boolean {
+  const name = refName(node);
+  if (name !== undefined) return !types.isBuiltIn(name) && holdsDefaults(types.get(name), types);
+  const answer = known.get(node);
+  if (answer !== undefined) return answer;
+  // Types may hold themselves: those have no defaults.
+  known.set(node, false);
+  const { additionalProperties, items, properties = {} } = node;
+  const found =
+    (items !== undefined && holdsDefaults(items, types)) ||
+    (typeof additionalProperties === 'object' && holdsDefaults(additionalProperties, types)) ||
+    Object.values(properties).some(
+      (child) => child.default !== undefined || holdsDefaults(child, types),
+    );
+  known.set(node, found);
+  return found;
+}

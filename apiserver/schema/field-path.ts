@@ -1,0 +1,47 @@
+// Where in an object of a type a JSON pointer leads: the field's name in errors, `spec.containers[0].name`, and what
+// errors are sorted by.
+import type { Type } from '../apimachinery/compiled-type.js';
+
+export interface Place {
+  readonly field: string;
+  /** The number of each step on the way: a member's in its type, an item's in its list. */
+  readonly ranks: readonly number[];
+}
+
+export function placeOf(pointer: string, root: Type): Place {
+  const ranks: number[] = [];
+  let field = '';
+  let type: Type | undefined = root;
+  for (const part of segments(pointer)) {
+    const { leaf, map, list }: Partial<Type> = type ?? {};
+    if (leaf === undefined && map?.isStruct === false) {
+      field += `[${part}]`;
+      ranks.push(0);
+      type = map.others;
+    } else if (leaf === undefined && list !== undefined) {
+      field += `[${part}]`;
+      ranks.push(Number(part));
+      type = list.item;
+    } else {
+      field += field === '' ? part : `.${part}`;
+      if (leaf === undefined && map !== undefined) ranks.push([...map.fields.keys()].indexOf(part));
+      type = map?.fields.get(part)?.type;
+    }
+  }
+  return { field, ranks };
+}
+
+const segments = (pointer: string): string[] =>
+  pointer
+    .split('/')
+    .slice(1)
+    .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'));
+
+export function comparePlaces(a: readonly number[], b: readonly number[]): number {
+  for (const [index, rank] of a.entries()) {
+    const other = b[index];
+    if (other === undefined) return 1;
+    if (rank !== other) return rank - other;
+  }
+  return a.length - b.length;
+}

@@ -1,0 +1,167 @@
+// jsonSchemaOf: what a built-in type's facts demand, as JSON Schema with keywords of our own: what a value `is`, which
+// members a struct `needs`, the `choices` of a text, bounds, lists of `distinct` items. A member of another definition's
+// type says `{ struct: name }`, so that each definition is compiled on its own (compile-validators.ts).
+// What is needed follows Go: an empty text or list is a missing one, of a missing struct Go sees the zero value.
+import type { SchemaNode } from '../apimachinery/schema-node.js';
+import type { Type } from '../apimachinery/compiled-type.js';
+import { refName, type SchemaName, type TypeRegistry } from './type-registry.js';
+import { objectMetaName, typeOf } from './compile-type.js';
+import {
+  distinctMember,
+  isAsked,
+  isEmptyGiven,
+  isEnumChecked,
+  isSeenWhenMissing,
+} from './required-overrides.js';
+
+export type JsonSchema = Readonly<Record<string, unknown>>;
+
+/** The members of a path inside an object. */
+export type MemberPath = readonly string[];
+
+export function jsonSchemaOf(name: SchemaName, types: TypeRegistry): JsonSchema {
+  const type = typeOf(name, types);
+  if (type.map?.isStruct !== true) return valueSchema({}, type, true);
+  const members = types.derived(membersOf, name);
+  const needs = members.filter(({ missed }) => missed.length > 0);
+  return {
+    is: 'object',
+    ...(needs.length === 0
+      ? {}
+      : { needs: Object.fromEntries(needs.map(({ key, need }) => [key, need])) }),
+    properties: Object.fromEntries(members.map(({ key, schema }) => [key, schema])),
+  };
+}
+
+/** `content`: an empty text or list will not do. */
+export type Need = 'value' | 'content';
+
+/** What to call required when a member is missing: the member itself, or what is missed inside its zero value. */
+export function missedPaths(
+  name: SchemaName,
+  member: string,
+  types: TypeRegistry,
+): readonly MemberPath[] {
+  return types.derived(membersOf, name).find(({ key }) => key === member)?.missed ?? [[member]];
+}
+
+interface Member {
+  readonly key: string;
+  readonly schema: JsonSchema;
+  readonly need: Need;
+  readonly missed: readonly MemberPath[];
+}
+
+function membersOf(name: SchemaName, types: TypeRegistry): readonly Member[] {
+  const { goType, map } = typeOf(name, types);
+  if (map?.isStruct !== true) return [];
+  const node = types.get(name);
+  const isTop = node['x-kubernetes-group-version-kind'] !== undefined;
+  return Object.entries(node.properties ?? {}).map(([key, child]): Member => {
+    const type = map.fields.get(key)?.type;
+    const free = { key, need: 'value', missed: [] } as const;
+    if (type === undefined) return { ...free, schema: {} };
+    // The real server trusts who may write the status; nobody writes lists' metadata, objects' has its own rules.
+    if (isTop && refName(child) === objectMetaName)
+      return { ...free, schema: { struct: objectMetaName } };
+    if (isTop && (key === 'status' || key === 'metadata') && type.map !== undefined)
+      return { ...free, schema: { is: 'object' } };
+    const structName = goType.slice(goType.lastIndexOf('.') + 1);
+    return memberOf(key, child, type, { name, structName, types });
+  });
+}
+
+interface Owner {
+  readonly name: SchemaName;
+  readonly structName: string;
+  readonly types: TypeRegistry;
+}
+
+function memberOf(
+  key: string,
+  node: SchemaNode,
+  type: Type,
+  { name, structName, types }: Owner,
+): Member {
+  const isRequired = types.get(name).required?.includes(key) === true && isAsked(structName, key);
+  const need = isRequired ? needOf(type, node) : undefined;
+  const distinct = distinctMember(structName, key);
+  const schema = {
+    ...valueSchema(node, type, isEnumChecked(structName, key), !isEmptyGiven(structName, key)),
+    ...(distinct === undefined ? {} : { distinct }),
+  };
+  const isSeen = type.map?.isStruct === true && (isRequired || isSeenWhenMissing(structName, key));
+  const target = isSeen ? refName(node) : undefined;
+  const inside = target === undefined ? [] : zeroMisses(target, types);
+  const missed = inside.length > 0 ? inside.map((path) => [key, ...path]) : [[key]];
+  const isMissed = need !== undefined || inside.length > 0;
+  return { key, schema, need: need ?? 'value', missed: isMissed ? missed : [] };
+}
+
+/** What is missed in the zero value of a struct. (No struct requires itself, or it could not exist.) */
+const zeroMisses = (name: SchemaName, types: TypeRegistry): MemberPath[] =>
+  types.derived(membersOf, name).flatMap(({ missed }) => missed);
+
+/** Go cannot tell a missing number or bool from its zero: only those marked required are asked for. */
+function needOf({ leaf, map, list }: Type, node: SchemaNode): Need | undefined {
+  if (leaf === 'string' || leaf === 'bytes') return 'content';
+  if (leaf !== undefined) {
+    const isMarked = node['x-markers']?.includes('required') === true;
+    return isMarked && (leaf === 'int32' || leaf === 'int64') ? 'value' : undefined;
+  }
+  if (list !== undefined) return 'content';
+  return map?.isStruct === true ? 'value' : undefined;
+}
+
+function valueSchema(
+  node: SchemaNode,
+  type: Type,
+  isEnumAsked: boolean,
+  orEmpty = true,
+): JsonSchema {
+  const { leaf, map, list } = type;
+  if (leaf !== undefined)
+    return { is: leaf, ...choicesOf(node, isEnumAsked, orEmpty), ...marked(node) };
+  if (list !== undefined) {
+    const { items = {} } = node;
+    const choices = choicesOf(items, isEnumAsked, false);
+    const item = { ...valueSchema(items, list.item, false), ...choices };
+    return { is: 'array', items: item, ...marked(node) };
+  }
+  const struct = refName(node);
+  if (struct !== undefined) return { struct };
+  if (map?.isStruct !== false || map.others === undefined) return { is: 'object' };
+  const values = typeof node.additionalProperties === 'object' ? node.additionalProperties : {};
+  return { is: 'object', additionalProperties: valueSchema(values, map.others, false) };
+}
+
+export interface Choices {
+  readonly supported: readonly string[];
+  /** An empty text counts as an absent one, but as a list's item. */
+  readonly orEmpty: boolean;
+}
+
+function choicesOf(node: SchemaNode, isAsked: boolean, orEmpty: boolean): JsonSchema {
+  const supported = isAsked ? node.enum?.filter((value) => typeof value === 'string') : undefined;
+  return supported === undefined ? {} : { choices: { supported, orEmpty } satisfies Choices };
+}
+
+/**
+ * Declarative validation's markers and our keywords that say the same. Those of the names of formats are the kinds'
+ * own matter; `kubebuilder:` markers are there for documentation, no server looks at them.
+ */
+const markerKeywords: Readonly<Record<string, string>> = {
+  'k8s:minimum': 'atLeast',
+  'k8s:maximum': 'atMost',
+  'k8s:maxItems': 'itemsMax',
+};
+
+function marked(node: SchemaNode): JsonSchema {
+  const schema: Record<string, unknown> = {};
+  for (const marker of node['x-markers'] ?? []) {
+    const [name = '', value] = marker.split('=');
+    const keyword = markerKeywords[name];
+    if (keyword !== undefined) schema[keyword] = Number(value);
+  }
+  return schema;
+}

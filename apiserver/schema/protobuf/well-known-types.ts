@@ -1,0 +1,107 @@
+// Messages that are plain values in JSON: times, quantities, "a number or a text", JSON inside protobuf. Both ways.
+import { parseJson, stringifyJson } from '../../apimachinery/json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
+import { textOf, WireError, WireReader } from './wire-reader.js';
+
+interface PlainForm {
+  /** From the fields of a message to its JSON. Undefined: what Go writes for "not set" (an empty time). */
+  readonly toJson: (fields: JsonObject) => Json | undefined;
+  readonly toFields: (value: Json) => JsonObject;
+}
+
+const textList: PlainForm = {
+  toJson: ({ items }) => items ?? [],
+  toFields: (items) => ({ items }),
+};
+
+export const plainForms: Readonly<Record<string, PlainForm>> = {
+  'meta.v1.Time': {
+    toJson: (time) => timeText(time, 0),
+    toFields: (text) => timeFields(text, 0),
+  },
+  'meta.v1.MicroTime': {
+    toJson: (time) => timeText(time, 6),
+    toFields: (text) => timeFields(text, 6),
+  },
+  'resource.Quantity': {
+    toJson: ({ string: text }) => text ?? '0',
+    // A number where nobody has made a text of it yet.
+    toFields: (quantity) => ({
+      string: typeof quantity === 'string' ? quantity : stringifyJson(quantity),
+    }),
+  },
+  'intstr.IntOrString': {
+    toJson: ({ type, intVal, strVal }) => (type === 1 ? (strVal ?? '') : (intVal ?? 0)),
+    toFields: (value) =>
+      typeof value === 'string' ? { type: 1, strVal: value } : { type: 0, intVal: value },
+  },
+  'authentication.v1.ExtraValue': textList,
+  'authorization.v1.ExtraValue': textList,
+  'certificates.v1.ExtraValue': textList,
+  'meta.v1.Verbs': textList,
+  'apiextensions.v1.JSONSchemaPropsOrArray': {
+    toJson: ({ schema, jSONSchemas }) => schema ?? jSONSchemas,
+    toFields: (value) => (Array.isArray(value) ? { jSONSchemas: value } : { schema: value }),
+  },
+  'apiextensions.v1.JSONSchemaPropsOrBool': {
+    toJson: ({ schema, allows }) => schema ?? allows ?? false,
+    toFields: (value) =>
+      isJsonObject(value) ? { allows: true, schema: value } : { allows: value },
+  },
+  'apiextensions.v1.JSONSchemaPropsOrStringArray': {
+    toJson: ({ schema, property }) => schema ?? property,
+    toFields: (value) => (Array.isArray(value) ? { property: value } : { schema: value }),
+  },
+};
+
+/** Messages whose first field holds JSON text: decoded as that, not as base64. */
+export const embeddedJson = {
+  types: new Set(['runtime.RawExtension', 'meta.v1.FieldsV1', 'apiextensions.v1.JSON']),
+
+  read(message: Uint8Array): Json | undefined {
+    const reader = new WireReader(message);
+    while (!reader.isAtEnd) {
+      const { field, wire } = reader.tag();
+      if (field !== 1) reader.skip(wire);
+      else return jsonOf(textOf(reader.bytes()));
+    }
+    return undefined;
+  },
+
+  /** The text of that field. Owned fields may come as the text they are: objects have many, and nobody looks into them. */
+  textOf: (type: string, value: Json): string =>
+    type === 'meta.v1.FieldsV1' && typeof value === 'string' ? value : stringifyJson(value),
+};
+
+function jsonOf(text: string): Json {
+  try {
+    return parseJson(text);
+  } catch {
+    throw new WireError('embedded JSON is malformed');
+  }
+}
+
+/** RFC 3339. Go's zero time is an empty message; the first second of 1970 has both fields. */
+function timeText({ seconds, nanos }: JsonObject, digits: number): string | undefined {
+  if (seconds === undefined && nanos === undefined) return undefined;
+  const ms = Number(integerOf(seconds)) * 1000;
+  if (Math.abs(ms) > 8.64e15) throw new WireError('time out of range');
+  const text = new Date(ms).toISOString().slice(0, 19);
+  if (digits === 0) return `${text}Z`;
+  return `${text}.${String(integerOf(nanos)).padStart(9, '0').slice(0, digits)}Z`;
+}
+
+function timeFields(text: Json, digits: number): JsonObject {
+  // What is no time is none in protobuf, either.
+  if (typeof text !== 'string') return {};
+  const ms = Date.parse(text);
+  if (Number.isNaN(ms)) return {};
+  const fraction = digits === 0 ? '' : (/\.(\d+)/.exec(text)?.[1] ?? '');
+  return {
+    seconds: Math.floor(ms / 1000),
+    nanos: Number(fraction.slice(0, digits).padEnd(9, '0')),
+  };
+}
+
+const integerOf = (value: Json | undefined): number | bigint =>
+  typeof value === 'number' || typeof value === 'bigint' ? value : 0;

@@ -1,0 +1,113 @@
+// Protobuf's wire format, reading only: tags, varints, length-delimited fields (developers.google.com/protocol-buffers
+// /docs/encoding). Every read is checked against the end of the input. Read next: decode.ts (what fields mean).
+
+export class WireError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'WireError';
+  }
+}
+
+export const wireType = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
+
+const varintBytesMax = 10;
+
+/** So many bytes of 7 bits each are exact in a number. */
+const numberBytesMax = 7;
+
+/** Not a TextDecoder: it is slow for short texts, and drops a byte order mark that belongs to the value. */
+export const textOf = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString();
+
+export class WireReader {
+  readonly #bytes: Uint8Array;
+  #at = 0;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
+  }
+
+  /** Bytes that were read. */
+  get at(): number {
+    return this.#at;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#at >= this.#bytes.length;
+  }
+
+  tag(): { field: number; wire: number } {
+    const tag = Number(this.varint());
+    return { field: Math.floor(tag / 8), wire: tag % 8 };
+  }
+
+  /** 64 bits, unsigned; a bigint only when it is long. */
+  varint(): number | bigint {
+    let value = 0;
+    let factor = 1;
+    for (let i = 0; i < numberBytesMax; i++) {
+      const byte = this.#byte();
+      if (byte < 0x80) return value + byte * factor;
+      value += (byte & 0x7f) * factor;
+      factor *= 0x80;
+    }
+    return this.#longVarint(BigInt(value));
+  }
+
+  /** Two's complement, as int32 and int64 are sent: negative ones are long. */
+  signed(): number | bigint {
+    const value = this.varint();
+    return typeof value === 'number' ? value : BigInt.asIntN(64, value);
+  }
+
+  double(): number {
+    const slice = this.#take(8);
+    return new DataView(slice.buffer, slice.byteOffset, 8).getFloat64(0, true);
+  }
+
+  bytes(): Uint8Array {
+    return this.#take(Number(this.varint()));
+  }
+
+  skip(wire: number): void {
+    switch (wire) {
+      case wireType.varint:
+        this.varint();
+        return;
+      case wireType.fixed64:
+        this.#take(8);
+        return;
+      case wireType.bytes:
+        this.bytes();
+        return;
+      case wireType.fixed32:
+        this.#take(4);
+        return;
+      default:
+        throw new WireError(`illegal wireType ${wire}`);
+    }
+  }
+
+  #longVarint(low: bigint): bigint {
+    let value = low;
+    for (let i = numberBytesMax; i < varintBytesMax; i++) {
+      const byte = this.#byte();
+      value |= BigInt(byte & 0x7f) << BigInt(7 * i);
+      if (byte < 0x80) return BigInt.asUintN(64, value);
+    }
+    throw new WireError('integer overflow');
+  }
+
+  #byte(): number {
+    const byte = this.#bytes[this.#at++];
+    if (byte === undefined) throw new WireError('unexpected EOF');
+    return byte;
+  }
+
+  #take(length: number): Uint8Array {
+    if (length > this.#bytes.length - this.#at) throw new WireError('unexpected EOF');
+    const slice = this.#bytes.subarray(this.#at, this.#at + length);
+    this.#at += length;
+    return slice;
+  }
+}

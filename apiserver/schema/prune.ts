@@ -1,0 +1,211 @@
+// prune: makes an object what Go's decoder would have kept of it. Members the type does not have go (their paths are
+// returned), null means absent, empty optional lists and maps go as `omitempty` drops them, quantities and times take
+// their canonical text, and zero values are added (zero-values.ts). Run it on what decodeProblem found to fit.
+import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
+import { canonicalQuantity, quantityText } from '../apimachinery/quantity.js';
+import { formatMicroTime, formatTime, parseTime } from '../apimachinery/time.js';
+import type { Field, LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
+import { fillStructZeros, fillZeros } from './zero-values.js';
+
+/** The real decoder stops collecting there, too. */
+const unknownPathsMax = 100;
+/** None is told after so much text: in a custom resource each path may be as long as the body. */
+const toldLengthMax = 64 * 1024;
+
+const noRepeats: ReadonlySet<string> = new Set();
+
+export interface PruneOptions {
+  /** A built-in type: also empty optional lists and maps go, and values take their canonical form. */
+  readonly isBuiltIn?: boolean;
+  /** decodeBody's `duplicate field "spec.x"`: those that are members of the type are problems, too. */
+  readonly repeated?: ReadonlySet<string> | undefined;
+  /** A custom resource's nulls stay, also where its schema does not allow them. */
+  readonly keepsNulls?: boolean | undefined;
+}
+
+export interface Pruned {
+  /** What the strict decoder finds, in document order: `unknown field "spec.containers[0].foo"`. */
+  readonly problems: readonly string[];
+  readonly hasDropped: boolean;
+}
+
+/** Changes `value`. What is inside unknown members is not decoded, so nothing is said of it. */
+export function prune(value: Json, type: Type, options: PruneOptions = {}): Pruned {
+  const walk = new PruneWalk(options);
+  walk.prune(value, type, '');
+  return walk;
+}
+
+/** As decode.ts words it. */
+export const repeatedText = (path: string): string => `duplicate field ${JSON.stringify(path)}`;
+
+class PruneWalk implements Pruned {
+  readonly problems: string[] = [];
+  hasDropped = false;
+  /** Also in the metadata of a custom resource. */
+  #isBuiltIn: boolean;
+  readonly #repeated: ReadonlySet<string>;
+  readonly #keepsNulls: boolean;
+  #unknown = 0;
+  #toldLength = 0;
+
+  constructor({ isBuiltIn = false, repeated = noRepeats, keepsNulls = false }: PruneOptions) {
+    this.#isBuiltIn = isBuiltIn;
+    this.#repeated = repeated;
+    this.#keepsNulls = keepsNulls;
+  }
+
+  /** True: a list or an open map, and nothing in it. */
+  prune(value: Json, { leaf, map, list }: Type, path: string): boolean {
+    if (leaf !== undefined) return false;
+    if (map === undefined) {
+      if (list === undefined || !Array.isArray(value)) return false;
+      this.#items(value, list.item, path);
+      return value.length === 0;
+    }
+    if (!isJsonObject(value)) return false;
+    if (!map.isStruct) return this.#values(value, map, path);
+    this.#members(value, map, path);
+    return false;
+  }
+
+  #items(list: Json[], item: Type, path: string): void {
+    const isLeaf = item.leaf !== undefined && !this.#isRewritten(item.leaf);
+    for (let index = 0; index < list.length; index++) {
+      const value = list[index];
+      if (value === null && this.#isBuiltIn) list[index] = zeroOf(item);
+      else if (isLeaf || value === undefined) continue;
+      else if (item.leaf !== undefined) list[index] = canonical(value, item.leaf);
+      else this.prune(value, item, `${path}[${index}]`);
+    }
+  }
+
+  /** True: there are none. Asks for the keys once: of 100,000 labels nothing takes longer, but all their values. */
+  #values(map: JsonObject, { others: type, dropsNulls }: MapType, path: string): boolean {
+    const keys = Object.keys(map);
+    if (type === undefined) return keys.length === 0;
+    const isLeaf = type.leaf !== undefined && !this.#isRewritten(type.leaf);
+    for (const key of keys) {
+      const value = map[key];
+      if (this.#repeated.size > 0) this.#tellRepeated(join(path, key));
+      if (value === null && dropsNulls === true && !this.#keepsNulls) {
+        Reflect.deleteProperty(map, key);
+        this.hasDropped = true;
+      } else if (value === null && this.#isBuiltIn) map[key] = zeroOf(type);
+      else if (isLeaf || value === undefined) continue;
+      else if (type.leaf !== undefined) map[key] = canonical(value, type.leaf);
+      else this.prune(value, type, join(path, key));
+    }
+    return keys.length === 0;
+  }
+
+  #members(object: JsonObject, map: MapType, path: string): void {
+    for (const key of Object.keys(object)) {
+      const field = map.fields.get(key);
+      if (field === undefined) {
+        if (map.keepsUnknown) continue;
+        this.#tellUnknown(path, key);
+        Reflect.deleteProperty(object, key);
+        this.hasDropped = true;
+        continue;
+      }
+      const value = object[key];
+      if (value === null && this.#isNullDropped(key, field, map, path)) {
+        Reflect.deleteProperty(object, key);
+        this.hasDropped = true;
+      } else if (value !== undefined && value !== null) {
+        const isBuiltIn = this.#isBuiltIn;
+        if (path === '' && key === 'metadata') this.#isBuiltIn = true;
+        this.#member(object, key, value, field, path);
+        this.#isBuiltIn = isBuiltIn;
+      }
+      if (this.#repeated.size > 0) this.#tellRepeated(join(path, key));
+    }
+    if (this.#isBuiltIn) fillStructZeros(object, map);
+  }
+
+  #tellUnknown(path: string, key: string): void {
+    if (this.#unknown++ >= unknownPathsMax || this.#toldLength > toldLengthMax) return;
+    const text = `unknown field ${JSON.stringify(join(path, key))}`;
+    this.#toldLength += text.length;
+    this.problems.push(text);
+  }
+
+  #tellRepeated(path: string): void {
+    const text = repeatedText(path);
+    if (this.#repeated.has(text)) this.problems.push(text);
+  }
+
+  #member(object: JsonObject, key: string, value: Json, field: Field, path: string): void {
+    const { type, isRequired } = field;
+    if (field.omitsZero === true && (value === '' || value === 0 || value === false)) {
+      Reflect.deleteProperty(object, key);
+      return;
+    }
+    if (type.objectsAs !== undefined) {
+      // Its own decoder is not strict: what it does not know goes without a word.
+      if (isJsonObject(value)) prune(value, type.objectsAs, { isBuiltIn: this.#isBuiltIn });
+    } else if (type.leaf === undefined) {
+      const isEmpty = this.prune(value, type, join(path, key));
+      if (isEmpty && this.#isBuiltIn && !isRequired) Reflect.deleteProperty(object, key);
+    } else if (this.#isRewritten(type.leaf)) {
+      object[key] = canonical(value, type.leaf);
+    }
+  }
+
+  /** Go reads null as nothing; a custom resource keeps it where its schema is nullable. */
+  #isNullDropped(key: string, { isNullable, zero }: Field, map: MapType, path: string): boolean {
+    if (isNullable || zero === null) return false;
+    return !this.#keepsNulls || map.defaults.has(key) || ofMetadata.test(path);
+  }
+
+  #isRewritten(leaf: LeafKind): boolean {
+    return (
+      this.#isBuiltIn &&
+      (leaf === 'quantity' || leaf === 'time' || leaf === 'micro-time' || leaf === 'bytes')
+    );
+  }
+}
+
+/** Of any kind it has Go types. */
+const ofMetadata = /^metadata(?:$|[.[])/;
+
+const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
+
+const canonicalTime = /^[\d-]{10}T[\d:]{8}Z$/;
+
+/** The text Go would write for the value it read. */
+function canonical(value: Json, leaf: LeafKind): Json {
+  if (leaf === 'quantity') return canonicalQuantity(quantityText(value));
+  if (leaf === 'bytes' && Array.isArray(value))
+    return Buffer.from(value.map(Number)).toString('base64');
+  if (typeof value !== 'string') return value;
+  if (leaf === 'bytes') return /[\r\n]/.test(value) ? value.replaceAll(/[\r\n]/g, '') : value;
+  if (leaf === 'time' && canonicalTime.test(value)) return value;
+  const ms = parseTime(value);
+  if (ms === undefined) return value;
+  return leaf === 'time' ? formatTime(ms) : formatMicroTime(ms);
+}
+
+const zeroLeaves: Readonly<Record<LeafKind, Json>> = {
+  string: '',
+  bytes: '',
+  int32: 0,
+  int64: 0,
+  double: 0,
+  bool: false,
+  quantity: '0',
+  'int-or-string': 0,
+  time: null,
+  'micro-time': null,
+  any: null,
+  raw: null,
+};
+
+/** What a null inside a list or a map decodes to. */
+function zeroOf(type: Type): Json {
+  if (type.leaf !== undefined) return zeroLeaves[type.leaf];
+  const zero = type.map === undefined ? [] : {};
+  fillZeros(zero, type);
+  return zero;
+}

@@ -1,0 +1,72 @@
+// The rules that a schema's author writes (x-kubernetes-validations), as they are written: custom/rules/ compiles them and asks them.
+import type { FieldError } from '../../apimachinery/validation/field-error.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { faultsBy, rowsFor } from './constraint-table.js';
+
+/** Texts that are absent are ''. */
+export interface ValidationRule {
+  readonly rule: string;
+  readonly message: string;
+  readonly messageExpression: string;
+  readonly fieldPath: string;
+  readonly reason: string | undefined;
+  readonly optionalOldSelf: boolean;
+}
+
+export function rulesOf(node: SchemaNode): ValidationRule[] {
+  const written = (node['x-kubernetes-validations'] ?? []) as readonly Partial<ValidationRule>[]; // as: so is the shape of JSONSchemaProps
+  return written.map((rule) => ({
+    rule: rule.rule ?? '',
+    message: rule.message ?? '',
+    messageExpression: rule.messageExpression ?? '',
+    fieldPath: rule.fieldPath ?? '',
+    reason: rule.reason ?? undefined,
+    optionalOldSelf: rule.optionalOldSelf ?? false,
+  }));
+}
+
+type Text = 'rule' | 'message' | 'messageExpression' | 'fieldPath';
+type Test = (rule: ValidationRule) => boolean;
+
+const { missing, wrong, oneOf } = rowsFor<ValidationRule>();
+const isBlank = (text: string): boolean => text.trim() === '';
+const hasLines = (text: string): boolean => /[\n\r]/.test(text);
+const isBlankThoughSet =
+  (member: Text): Test =>
+  ({ [member]: text }) =>
+    text !== '' && isBlank(text);
+
+const ofBlank = [missing('rule', 'rule is not specified', () => true)];
+const ofMessage = [
+  wrong('message', 'must be non-empty if specified', isBlankThoughSet('message')),
+  wrong('message', 'must not contain line breaks', ({ message }) => hasLines(message.trim())),
+  missing(
+    'message',
+    'message must be specified if rule contains line breaks',
+    ({ rule, message }) => message === '' && hasLines(rule.trim()),
+  ),
+];
+const ofAll = [
+  missing(
+    'messageExpression',
+    'messageExpression must be non-empty if specified',
+    isBlankThoughSet('messageExpression'),
+  ),
+  oneOf('reason', [
+    'FieldValueDuplicate',
+    'FieldValueForbidden',
+    'FieldValueInvalid',
+    'FieldValueRequired',
+  ]),
+  wrong('fieldPath', 'must be non-empty if specified', isBlankThoughSet('fieldPath')),
+  wrong('fieldPath', 'must not contain line breaks', ({ fieldPath }) => hasLines(fieldPath)),
+];
+
+/** What is wrong with how they are written; whether they can be compiled is asked later. */
+export function* ruleFaults(node: SchemaNode, path: string): Generator<FieldError> {
+  for (const [index, rule] of rulesOf(node).entries()) {
+    const at = `${path}.x-kubernetes-validations[${index}]`;
+    yield* faultsBy(isBlank(rule.rule) ? ofBlank : ofMessage, rule, at);
+    yield* faultsBy(ofAll, rule, at);
+  }
+}

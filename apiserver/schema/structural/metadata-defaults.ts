@@ -1,0 +1,29 @@
+// Defaults may name members that metadata of embedded resources does not have: they go before a default is applied.
+import { cloneJson } from '../../apimachinery/json/json.js';
+import type { Json } from '../../apimachinery/kube-object.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { objectMeta } from '../compile-type.js';
+import { prune } from '../prune.js';
+import { embeddedResources } from './validate-custom-resource.js';
+
+/** A default whose value holds whole resources. */
+export function prunedDefault(value: Json, node: SchemaNode): Json {
+  const pruned = cloneJson(value);
+  for (const { resource } of embeddedResources(pruned, node))
+    prune(resource['metadata'] ?? null, objectMeta());
+  return pruned;
+}
+
+/** The schema of an embedded resource's metadata. */
+export function prunedMetadata(node: SchemaNode): SchemaNode {
+  const value = cloneJson((node.default ?? null) as Json); // as: a schema is JSON
+  prune(value, objectMeta());
+  const known = Object.entries(node.properties ?? {}).filter(([key]) =>
+    objectMeta().map?.fields.has(key),
+  );
+  return {
+    ...node,
+    ...(value === null ? {} : { default: value }),
+    ...(node.properties === undefined ? {} : { properties: Object.fromEntries(known) }),
+  };
+}

@@ -1,0 +1,86 @@
+// The places in a definition's schema: how each is called in errors, and what it is to the node around it. Outside of allOf, anyOf,
+// oneOf and not a schema says what an object holds; inside of them, in its branches, only which values are fine.
+import type { SchemaNode } from '../../apimachinery/schema-node.js';
+
+export interface SchemaPart {
+  readonly node: SchemaNode;
+  readonly path: string;
+}
+
+export interface SchemaPlace extends SchemaPart {
+  /** A branch, and whatever is in one, is a `branch`. */
+  readonly role: 'root' | 'member' | 'item' | 'branch';
+  /** Its anyOf may say that an integer is as good as a string. */
+  readonly mayTakeEither: boolean;
+}
+
+export const propertyPath = (path: string, name: string): string => `${path}.properties[${name}]`;
+
+const noBranches: readonly SchemaNode[] = [];
+
+export const branchesOf = (
+  node: SchemaNode,
+  keyword: 'allOf' | 'anyOf' | 'oneOf',
+): readonly SchemaNode[] => (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches; // as: schemas by JSONSchemaProps
+
+export function branchesAt({ node, path }: SchemaPart): SchemaPart[] {
+  const branches: SchemaPart[] = [];
+  for (const keyword of ['allOf', 'anyOf', 'oneOf'] as const)
+    for (const [index, branch] of branchesOf(node, keyword).entries())
+      branches.push({ node: branch, path: `${path}.${keyword}[${index}]` });
+  const not = node['not'] as SchemaNode | undefined; // as above
+  if (not !== undefined) branches.push({ node: not, path: `${path}.not` });
+  return branches;
+}
+
+/** Every node once, in no order; without what is in additionalProperties of branches, which may have none. */
+export function* placesIn(schema: SchemaNode, path: string): Generator<SchemaPlace> {
+  const left: SchemaPlace[] = [{ node: schema, path, role: 'root', mayTakeEither: true }];
+  for (let place = left.pop(); place !== undefined; place = left.pop()) {
+    yield place;
+    addPlacesBelow(place, left);
+  }
+}
+
+function addPlacesBelow(place: SchemaPlace, places: SchemaPlace[]): void {
+  const { node, path } = place;
+  const isBranch = place.role === 'branch';
+  const add = (inner: SchemaNode, innerPath: string, role: 'member' | 'item'): void => {
+    const here = isBranch ? 'branch' : role;
+    places.push({ node: inner, path: innerPath, role: here, mayTakeEither: !isBranch });
+  };
+  const { additionalProperties, items, properties } = node;
+  if (properties !== undefined)
+    for (const name of Object.keys(properties))
+      add(properties[name] ?? {}, propertyPath(path, name), 'member');
+  if (items !== undefined) add(items, `${path}.items`, 'item');
+  if (typeof additionalProperties === 'object' && !isBranch)
+    add(additionalProperties, `${path}.additionalProperties`, 'member');
+  const first = isBranch ? undefined : branchesOf(node, 'allOf')[0];
+  const told = place.mayTakeEither && takesEither(node) ? { ...node, anyOf: undefined } : node;
+  for (const branch of branchesAt({ node: told, path }))
+    places.push({ ...branch, role: 'branch', mayTakeEither: branch.node === first });
+}
+
+/** `anyOf: [{type: integer}, {type: string}]` and no more: the one way in which branches may speak of types. */
+function takesEither(node: SchemaNode): boolean {
+  const types = branchesOf(node, 'anyOf');
+  return types.length === 2 && isOnly('integer', types[0]) && isOnly('string', types[1]);
+}
+
+const isOnly = (type: string, node: SchemaNode = {}): boolean =>
+  node.type === type && keywordsOf(node).length === 1;
+
+/** For readers, not for checks. */
+const remarks: ReadonlySet<string> = new Set(['example', 'externalDocs']);
+
+/** Those that say something: '', false and empty lists are as good as absent. */
+export const keywordsOf = (node: SchemaNode): string[] =>
+  Object.keys(node).filter((keyword) => isSaid(node[keyword]) && !remarks.has(keyword));
+
+export const isSaid = (value: unknown): boolean =>
+  value !== undefined &&
+  value !== null &&
+  value !== '' &&
+  value !== false &&
+  !(Array.isArray(value) && value.length === 0);

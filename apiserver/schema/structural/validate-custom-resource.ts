@@ -1,0 +1,199 @@
+// What a custom resource must satisfy beyond its shape: its schema's values (apiserver/schema/structural/value-validation/validate.ts), lists without repeats,
+// proper metadata in the resources it embeds.
+import {
+  duplicate,
+  invalid,
+  required,
+  violationsMax,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
+import { setKey } from '../../apimachinery/json/json.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  type ObjectMeta,
+} from '../../apimachinery/kube-object.js';
+import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
+import { isDns1035Label } from '../../apimachinery/validation/names.js';
+import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import { objectMeta } from '../compile-type.js';
+import { decodeProblem } from '../decode-error.js';
+import { identityOf } from '../unique-items.js';
+import { checkValue } from './value-validation/validate.js';
+
+/** All violations, up to some more than violationsMax. `path` is '' for a whole object. */
+export function checkCustom(value: Json, schema: SchemaNode, path = '', old?: Json): FieldError[] {
+  const errors = checkValue(value, schema, path, old);
+  const repeated = repeatsBelow(value, schema, path);
+  // Where there were some already, the schema came to forbid them later: that holds nobody up.
+  if (repeated.length > 0 && (old === undefined || repeatsBelow(old, schema, path).length === 0))
+    errors.push(...repeated);
+  visit(value, schema, path, (inner, node, at) => {
+    if (embeds(node) && isJsonObject(inner)) errors.push(...embeddedResource(inner, at));
+    return errors.length < violationsMax;
+  });
+  return errors;
+}
+
+const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
+const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
+
+/** False ends the walk. */
+type Look = (value: Json, node: SchemaNode, path: string) => boolean;
+
+/** Calls `look` for the value and everything below it whose schema asks for more than values; false: ended. */
+function visit(value: Json, node: SchemaNode, path: string, look: Look): boolean {
+  if (typeof value !== 'object' || value === null || !isLookedAt(node)) return true;
+  if (!look(value, node, path)) return false;
+  const { additionalProperties, items, properties } = node;
+  if (Array.isArray(value)) {
+    if (items === undefined || !isLookedAt(items)) return true;
+    return value.every((item, index) => visit(item, items, `${path}[${index}]`, look));
+  }
+  for (const key of Object.keys(value)) {
+    const member = value[key];
+    const isDeclared = properties !== undefined && Object.hasOwn(properties, key);
+    const child = isDeclared ? properties[key] : additionalProperties;
+    if (member === undefined || typeof child !== 'object') continue;
+    if (!visit(member, child, join(path, key), look)) return false;
+  }
+  return true;
+}
+
+const lookedAt = new WeakMap<SchemaNode, boolean>();
+
+/** Whether a set, a map list or an embedded resource is there or below: most schemas have few or none. */
+function isLookedAt(node: SchemaNode): boolean {
+  const known = lookedAt.get(node);
+  if (known !== undefined) return known;
+  const { additionalProperties, items, properties = {} } = node;
+  const found =
+    embeds(node) ||
+    isDistinct(node['x-kubernetes-list-type']) ||
+    (items !== undefined && isLookedAt(items)) ||
+    (typeof additionalProperties === 'object' && isLookedAt(additionalProperties)) ||
+    Object.values(properties).some(isLookedAt);
+  lookedAt.set(node, found);
+  return found;
+}
+
+const isDistinct = (listType: string | undefined): boolean =>
+  listType === 'set' || listType === 'map';
+
+function repeatsBelow(value: Json, schema: SchemaNode, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  visit(value, schema, path, (inner, node, at) => {
+    if (Array.isArray(inner)) repeatedItems(inner, node, at, errors);
+    return errors.length < violationsMax;
+  });
+  return errors;
+}
+
+/** Items of set and map lists that occur twice; of one that occurs more often the second is told, as upstream. */
+function repeatedItems(
+  list: readonly Json[],
+  node: SchemaNode,
+  path: string,
+  errors: FieldError[],
+): void {
+  const type = node['x-kubernetes-list-type'];
+  if (!isDistinct(type)) return;
+  const keys = new Set(node['x-kubernetes-list-map-keys']);
+  const compared = (item: Json): Json =>
+    type === 'map' && isJsonObject(item) ? pick(item, keys) : item;
+  const [onlyKey] = type === 'map' && keys.size === 1 ? keys : [];
+  /** Whether an item was told that is equal: there may be 50,000, most of them with a name for their key. */
+  const told = new Map<string, boolean>();
+  for (const [index, item] of list.entries()) {
+    const name = onlyKey !== undefined && isJsonObject(item) ? item[onlyKey] : undefined;
+    // No identity begins with an apostrophe.
+    const identity = typeof name === 'string' ? `'${name}` : identityOf(compared(item));
+    const isTold = told.get(identity);
+    if (isTold === undefined) told.set(identity, false);
+    if (isTold !== false) continue;
+    told.set(identity, true);
+    if (errors.push(duplicate(`${path}[${index}]`, compared(item))) >= violationsMax) return;
+  }
+}
+
+/** In the order of the keys, as errors show it; a schema may name thousands that the item does not have. */
+function pick(object: JsonObject, keys: ReadonlySet<string>): JsonObject {
+  const picked: JsonObject = {};
+  const present = Object.keys(object);
+  const named = present.length < keys.size ? present.filter((key) => keys.has(key)) : keys;
+  for (const key of named)
+    if (Object.hasOwn(object, key) && object[key] !== undefined) setKey(picked, key, object[key]);
+  return picked;
+}
+
+export interface Embedded {
+  readonly resource: JsonObject;
+  readonly path: string;
+}
+
+/** Every resource embedded below, as it came. */
+export function embeddedResources(value: Json, node: SchemaNode): Embedded[] {
+  const found: Embedded[] = [];
+  visit(value, node, '', (resource, at, path) => {
+    if (embeds(at) && isJsonObject(resource)) found.push({ resource, path });
+    return true;
+  });
+  return found;
+}
+
+/** Why it cannot be read: then nothing else is said of it. */
+export function embeddedProblem({ resource, path }: Embedded): FieldError | undefined {
+  for (const key of ['apiVersion', 'kind'] as const) {
+    const value = resource[key];
+    if (value !== undefined && typeof value !== 'string')
+      return invalid(join(path, key), value, 'must be a string');
+  }
+  const { metadata = null } = resource;
+  const problem = decodeProblem(metadata, objectMeta());
+  return problem === undefined ? undefined : invalid(join(path, 'metadata'), metadata, problem);
+}
+
+/** What a resource has to say of itself, wherever it stands. */
+export function embeddedResource(resource: JsonObject, path: string): FieldError[] {
+  const problem = embeddedProblem({ resource, path });
+  if (problem !== undefined) return [problem];
+  const { apiVersion, kind, metadata } = resource;
+  const errors = [...absenceErrors(apiVersion, join(path, 'apiVersion'))];
+  errors.push(...absenceErrors(kind, join(path, 'kind')));
+  if (typeof apiVersion === 'string' && apiVersion.split('/').length > 2)
+    errors.push(
+      invalid(
+        join(path, 'apiVersion'),
+        apiVersion,
+        `unexpected GroupVersion string: ${apiVersion}`,
+      ),
+    );
+  if (typeof kind === 'string' && kind !== '') {
+    const problems = isDns1035Label(kind.toLowerCase());
+    if (problems.length > 0) {
+      const what = `may have mixed case, but should otherwise match: ${problems.join(',')}`;
+      errors.push(invalid(join(path, 'kind'), kind, what));
+    }
+  }
+  if (isJsonObject(metadata)) errors.push(...metadataErrors(metadata, join(path, 'metadata')));
+  return errors;
+}
+
+function absenceErrors(value: Json | undefined, field: string): FieldError[] {
+  if (value === undefined) return [required(field)];
+  return value === '' ? [invalid(field, '', 'must not be empty')] : [];
+}
+
+function metadataErrors(metadata: JsonObject, field: string): FieldError[] {
+  const { name, namespace } = metadata;
+  const isNamed = typeof name === 'string' && name !== '';
+  // A name is not asked for here; any will do.
+  const named = { ...metadata, name: isNamed ? name : 'fakename' } as ObjectMeta; // as: it has the types of one
+  return validateObjectMeta(named, {
+    namespaced: typeof namespace === 'string' && namespace !== '',
+    nameKind: 'path-segment',
+    field,
+    anyFinalizer: true,
+  });
+}

@@ -1,0 +1,60 @@
+// The values of an `enum`, looked up rather than compared one by one: a list of 20,000 items may each have to be one
+// of 20,000 values. Made once for each schema.
+import { showSupported, showValue } from '../../../apimachinery/validation/field-error.js';
+import { isJsonObject, type Json } from '../../../apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../apimachinery/schema-node.js';
+import { identityOf } from '../../unique-items.js';
+
+export interface EnumValues {
+  has(value: Json): boolean;
+  /** `"a", "b"`, for the error. */
+  readonly shown: string;
+}
+
+const known = new WeakMap<readonly unknown[], EnumValues>();
+
+/** Undefined: any value will do. */
+export function enumOf(node: SchemaNode): EnumValues | undefined {
+  const allowed = node.enum as readonly Json[] | undefined; // as: JSON by its definition's type
+  if (allowed === undefined || allowed.length === 0) return undefined;
+  const made = known.get(allowed) ?? readEnum(allowed);
+  known.set(allowed, made);
+  return made;
+}
+
+function readEnum(allowed: readonly Json[]): EnumValues {
+  const texts = new Set(allowed.filter((value) => typeof value === 'string'));
+  const others = new Set(
+    allowed.filter((value) => typeof value !== 'string').map((value) => identityOf(value)),
+  );
+  const longest = [...others].reduce((most, { length }) => Math.max(most, length), 0);
+  return {
+    has: (value) =>
+      typeof value === 'string'
+        ? texts.has(value)
+        : roomLeft(value, longest) >= 0 && others.has(identityOf(value)),
+    get shown() {
+      const shown = allowed.map((one) => (typeof one === 'string' ? one : showValue(one)));
+      Object.defineProperty(this, 'shown', { value: showSupported(shown) });
+      return this.shown;
+    },
+  };
+}
+
+/** What an identity of so many characters has left for more than this value; below 0: it has another. Megabytes are not read for that. */
+function roomLeft(value: Json | undefined, characters: number): number {
+  if (value === undefined) return characters;
+  if (typeof value === 'string') return characters - value.length;
+  let left = characters - 1;
+  if (Array.isArray(value))
+    for (const item of value) {
+      if (left < 0) break;
+      left = roomLeft(item, left);
+    }
+  else if (isJsonObject(value))
+    for (const key of Object.keys(value)) {
+      if (left < 0) break;
+      left = roomLeft(value[key], left - key.length);
+    }
+  return left;
+}

@@ -1,0 +1,81 @@
+// checkCombinations: a value against the branches of anyOf, oneOf, allOf and not. Each branch is a check of its own; of those that fail,
+// the one that the value is closest to is told of.
+import { quote } from '../../../apimachinery/api-error.js';
+import type { FieldError } from '../../../apimachinery/validation/field-error.js';
+import type { Json } from '../../../apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../apimachinery/schema-node.js';
+import { general, isOver, type Walk } from './context.js';
+
+/** Each branch is a check of its own, and its errors may be for nothing; a schema may have thousands for each item. */
+const stepsOfBranch = 60;
+const stepsOfError = 150;
+
+function walkBranch(value: Json, node: SchemaNode, path: string, { steps, check }: Walk): Walk {
+  const branch: Walk = { errors: [], steps, isBranch: true, checks: 0, changed: 0, check };
+  check(value, node, path, branch);
+  steps.left -= stepsOfBranch + stepsOfError * branch.errors.length;
+  return branch;
+}
+
+export function checkCombinations(value: Json, node: SchemaNode, path: string, walk: Walk): void {
+  const { errors } = walk;
+  const anyOf = branches(node, 'anyOf');
+  if (anyOf.length > 0) {
+    const { valid, best } = tryBranches(value, anyOf, path, walk, 1);
+    if (valid === 0) {
+      errors.push(general(`${quote(path)} must validate at least one schema (anyOf)`), ...best);
+    }
+  }
+  const oneOf = branches(node, 'oneOf');
+  if (oneOf.length > 0) {
+    const { valid, best } = tryBranches(value, oneOf, path, walk);
+    const found = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
+    if (valid !== 1) {
+      const why = `must validate one and only one schema (oneOf). ${found}`;
+      errors.push(general(`${quote(path)} ${why}`), ...(valid === 0 ? best : []));
+    }
+  }
+  const allOf = branches(node, 'allOf');
+  if (allOf.length > 0) {
+    let failed = 0;
+    for (const branch of allOf) {
+      if (isOver(walk)) return;
+      const found = walkBranch(value, branch, path, walk);
+      if (found.errors.length > 0) failed += 1;
+      errors.push(...found.errors);
+      walk.checks += found.checks;
+    }
+    const none = failed === allOf.length ? '. None validated' : '';
+    if (failed > 0)
+      errors.push(general(`${quote(path)} must validate all the schemas (allOf)${none}`));
+  }
+  const not = node['not'] as SchemaNode | undefined; // as: a schema by its definition's type
+  if (not !== undefined && walkBranch(value, not, path, walk).errors.length === 0)
+    errors.push(general(`${quote(path)} must not validate the schema (not)`));
+}
+
+const noBranches: readonly SchemaNode[] = [];
+const branches = (node: SchemaNode, keyword: 'allOf' | 'anyOf' | 'oneOf'): readonly SchemaNode[] =>
+  (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches; // as above
+
+/** How many branches fit, and the failures of the one that was followed furthest. */
+function tryBranches(
+  value: Json,
+  nodes: readonly SchemaNode[],
+  path: string,
+  walk: Walk,
+  enough = Infinity,
+): { valid: number; best: readonly FieldError[] } {
+  let valid = 0;
+  let best: Walk | undefined;
+  for (const node of nodes) {
+    if (isOver(walk) || valid >= enough) break;
+    const branch = walkBranch(value, node, path, walk);
+    const isValid = branch.errors.length === 0;
+    if (isValid) valid += 1;
+    const isBetter = best === undefined || (isValid ? valid === 1 : branch.checks > best.checks);
+    if (isBetter && (isValid || valid === 0)) best = branch;
+  }
+  walk.checks += valid > 1 ? 0 : (best?.checks ?? 0);
+  return { valid, best: best?.errors ?? [] };
+}

@@ -1,0 +1,169 @@
+// checkValue: a custom resource against its definition's schema, walked as it stands: a schema of thousands of lines
+// costs nothing until a value reaches it. Order and words are kube-openapi's validator and apiextensions' field errors,
+// e.g. `spec.replicas: Invalid value: "string": spec.replicas in body must be of type integer: "string"`.
+import { quote } from '../../../apimachinery/api-error.js';
+import { required, tooMany, violationsMax, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import { equalJson } from '../../../apimachinery/json/json.js';
+import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../apimachinery/schema-node.js';
+import { checkCombinations } from './junctors.js';
+import { formatCheck } from './formats.js';
+import { checkEnum, checkNumber, checkText } from './scalars.js';
+import {
+  general,
+  isOver,
+  join,
+  misfit,
+  payForMembers,
+  payForValue,
+  wrong,
+  type Walk,
+} from './context.js';
+import { MatchSteps } from '../../regex/re2.js';
+import { isUnchanged, itemsByKeys } from '../list-map-keys.js';
+
+/**
+ * `path` is the value's own, '' for a whole object. `metadata` of a whole object is the server's matter. Ends soon after
+ * violationsMax errors, or when the value has cost all it may. What is as it was in `old` may break the schema, which became
+ * stricter since. `steps`: where several values share them.
+ */
+export function checkValue(
+  value: Json,
+  node: SchemaNode,
+  path = '',
+  old?: Json,
+  steps = new MatchSteps(),
+): FieldError[] {
+  const errors: FieldError[] = [];
+  const walk: Walk = { errors, steps, isBranch: false, checks: 0, changed: 0, check };
+  check(value, node, path, walk, old);
+  if (steps.left < 0) errors.push(general(outOfSteps));
+  return errors;
+}
+
+/** Upstream's words, where only CEL rules have a budget. */
+const outOfSteps =
+  'validation failed due to running out of cost budget, no further validation rules will be run';
+
+function check(value: Json, node: SchemaNode, path: string, walk: Walk, old?: Json): void {
+  if (isOver(walk) || (old !== undefined && equalJson(value, old))) return;
+  const { errors, changed } = walk;
+  const before = errors.length;
+  checkChanged(value, node, path, walk, old);
+  if (old === undefined || errors.length === before || walk.changed > changed) return;
+  if (isUnchanged(value, old, node)) errors.length = before;
+  else walk.changed++;
+}
+
+function checkChanged(value: Json, node: SchemaNode, path: string, walk: Walk, old?: Json): void {
+  payForValue(walk);
+  walk.checks += checksOf(value, node);
+  checkType(value, node, path, walk);
+  if (value === null) return;
+  checkCombinations(value, node, path, walk);
+  if (typeof value === 'string') checkText(value, node, path, walk);
+  else if (typeof value === 'number' || typeof value === 'bigint')
+    checkNumber(value, node, path, walk);
+  else if (Array.isArray(value)) checkItems(value, node, path, walk, old);
+  checkEnum(value, node, path, walk);
+  if (isJsonObject(value)) checkMembers(value, node, path, walk, old);
+}
+
+/** As many as upstream's validator counts, of what each value is asked beside its type and its format. */
+function checksOf(value: Json, { type, format }: SchemaNode): number {
+  if (value === null) return 0;
+  const ofType = type === undefined && format === undefined ? 0 : 1;
+  const ofFormat = typeof value === 'string' && format !== undefined && formatCheck(format) ? 1 : 0;
+  return (typeof value === 'boolean' ? 4 : 5) + ofType + ofFormat;
+}
+
+/** Of another type it may break other demands, too, and is told of them. */
+function checkType(value: Json, node: SchemaNode, path: string, { errors }: Walk): void {
+  const types = typesOf(node);
+  if (types.length === 0 || (value === null && node['nullable'] === true)) return;
+  const found = typeWord(value);
+  if (types.includes(found) || (found === 'integer' && types.includes('number'))) return;
+  errors.push(
+    misfit(path, found, `${path} in body must be of type ${types.join(',')}: ${quote(found)}`),
+  );
+}
+
+const intOrString = ['integer', 'string'];
+
+function typesOf(node: SchemaNode): readonly string[] {
+  if (node['x-kubernetes-int-or-string'] === true) return intOrString;
+  return node.type === undefined ? [] : [node.type];
+}
+
+function typeWord(value: Json): string {
+  if (value === null) return 'null';
+  if (Array.isArray(value)) return 'array';
+  if (typeof value === 'number')
+    return Number.isInteger(value) && fits(value) ? 'integer' : 'number';
+  if (typeof value === 'bigint') return fits(value) ? 'integer' : 'number';
+  return typeof value;
+}
+
+/** Go reads an integer of more than 64 bits as a float. */
+const fits = (value: number | bigint): boolean => value >= -(2 ** 63) && value < 2 ** 63;
+
+function checkItems(
+  list: readonly Json[],
+  node: SchemaNode,
+  path: string,
+  walk: Walk,
+  old: Json | undefined,
+): void {
+  const { errors } = walk;
+  const { items, minItems, maxItems } = node;
+  const before = Array.isArray(old) ? itemsByKeys(old, node) : undefined;
+  if (items !== undefined)
+    for (const [index, item] of list.entries()) {
+      if (isOver(walk)) return;
+      check(item, items, `${path}[${index}]`, walk, before?.(item));
+    }
+  if (typeof minItems === 'number' && list.length < minItems)
+    errors.push(wrong(path, list.length, `${path} in body should have at least ${minItems} items`));
+  if (typeof maxItems === 'number' && list.length > maxItems)
+    errors.push(tooMany(path, list.length, maxItems));
+}
+
+/** Of the version that is asked for, not of the object: what they were says nothing. */
+const isOfVersion: ReadonlySet<string> = new Set(['apiVersion', 'kind']);
+
+function checkMembers(
+  object: JsonObject,
+  node: SchemaNode,
+  path: string,
+  walk: Walk,
+  old: Json | undefined,
+): void {
+  const { errors } = walk;
+  const before = isJsonObject(old) ? old : {};
+  const hadBefore = (key: string): boolean =>
+    Object.hasOwn(before, key) && !(path === '' && isOfVersion.has(key));
+  const { additionalProperties, minProperties, maxProperties, properties } = node;
+  const keys = Object.keys(object);
+  payForMembers(walk, keys.length);
+  if (typeof minProperties === 'number' && keys.length < minProperties) {
+    const what = `should have at least ${minProperties} properties`;
+    errors.push(wrong(path, keys.length, `${path} in body ${what}`));
+    return;
+  }
+  if (typeof maxProperties === 'number' && keys.length > maxProperties) {
+    errors.push(tooMany(path, keys.length, maxProperties));
+    return;
+  }
+  for (const key of keys) {
+    if (isOver(walk)) return;
+    const value = object[key];
+    const isDeclared = properties !== undefined && Object.hasOwn(properties, key);
+    const child = isDeclared ? properties[key] : additionalProperties;
+    const name = isDeclared ? join(path, key) : `${path}.${key}`;
+    if (value !== undefined && typeof child === 'object')
+      check(value, child, name, walk, hadBefore(key) ? before[key] : undefined);
+  }
+  for (const key of node.required ?? [])
+    if (!Object.hasOwn(object, key) && errors.push(required(join(path, key))) >= violationsMax)
+      return;
+}

@@ -1,0 +1,57 @@
+// misfitOf: why a value is not of a kind, in JSON Schema's words. For the decoder's words see decode-error.ts.
+import { showValue, type FieldError } from '../apimachinery/validation/field-error.js';
+import type { Json } from '../apimachinery/kube-object.js';
+import { isQuantity } from '../apimachinery/quantity.js';
+import { isRfc3339 } from '../apimachinery/time.js';
+import type { LeafKind } from '../apimachinery/compiled-type.js';
+
+export type ValueKind = LeafKind | 'array' | 'object';
+
+interface Form {
+  readonly types: readonly string[];
+  readonly format?: readonly [name: string, test: (value: string | number) => boolean];
+}
+
+const text: Form = { types: ['string'] };
+const time: Form = {
+  types: ['string'],
+  format: ['date-time', (value) => isRfc3339(String(value))],
+};
+
+const forms: Readonly<Partial<Record<ValueKind, Form>>> = {
+  string: text,
+  // The decoder has just read the base64, which may be a megabyte.
+  bytes: text,
+  bool: { types: ['boolean'] },
+  double: { types: ['number', 'integer'] },
+  int32: { types: ['integer'], format: ['int32', (value) => value === (Number(value) | 0)] },
+  int64: { types: ['integer'], format: ['int64', (value) => Math.abs(Number(value)) <= 2 ** 63] },
+  'int-or-string': { types: ['integer', 'string'] },
+  quantity: {
+    types: ['string', 'number', 'integer'],
+    format: ['quantity', (value) => typeof value === 'number' || isQuantity(value)],
+  },
+  time,
+  'micro-time': time,
+  array: { types: ['array'] },
+  object: { types: ['object'] },
+};
+
+/** Go reads null as nothing. A bigint is an integer. */
+export function misfitOf(value: Json, kind: ValueKind): Omit<FieldError, 'field'> | undefined {
+  const form = forms[kind];
+  if (value === null || typeof value === 'bigint' || form === undefined) return undefined;
+  const message = (what: string): string =>
+    `Invalid value: ${showValue(value)}: must be of ${what}`;
+  if (!form.types.includes(typeWord(value)))
+    return { reason: 'FieldValueTypeInvalid', message: message(`type ${form.types.join(',')}`) };
+  const [name, test] = form.format ?? [];
+  if (test === undefined || typeof value === 'object' || typeof value === 'boolean' || test(value))
+    return undefined;
+  return { reason: 'FieldValueInvalid', message: message(`format ${name ?? ''}`) };
+}
+
+export function typeWord(value: Json): string {
+  if (Array.isArray(value)) return 'array';
+  return typeof value === 'number' && Number.isInteger(value) ? 'integer' : typeof value;
+}

@@ -1,0 +1,139 @@
+// What a server proves itself with, and whom it believes, while it runs: files that flags name are followed, and the certificates
+// that it made itself are made again before they expire. Its authority holds for ten years, and is replaced by a start only.
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import type { Config } from '../../flags/config.js';
+import type { KeyPair } from '../../pki/certificates.js';
+import { isFresh, openPki, type Pki, type PkiRequest } from '../../pki/pki.js';
+import { pause, systemTimeMs } from '../../../store/index.js';
+import { followFiles } from '../file-watcher.js';
+import {
+  checkCertificate,
+  flagOf,
+  refuseClientsAsProxies,
+  servingFilesOf,
+  type RenewedCredentials,
+} from './credential-files.js';
+import type { Trust, TrustGround } from './ca-bundle.js';
+
+const dayMs = 24 * 3600 * 1000;
+
+/** A Pki whose certificates are those of now. */
+export class OwnPki implements Pki {
+  readonly #request: Omit<PkiRequest, 'nowMs'>;
+  #pki: Pki;
+
+  private constructor(request: Omit<PkiRequest, 'nowMs'>, pki: Pki) {
+    this.#request = request;
+    this.#pki = pki;
+  }
+
+  static async open(request: Omit<PkiRequest, 'nowMs'>): Promise<OwnPki> {
+    return new OwnPki(request, await openPki({ ...request, nowMs: systemTimeMs() }));
+  }
+
+  get authority(): string {
+    return this.#pki.authority;
+  }
+
+  get authorityKey(): string {
+    return this.#pki.authorityKey;
+  }
+
+  get serving(): KeyPair {
+    return this.#pki.serving;
+  }
+
+  get admin(): KeyPair {
+    return this.#pki.admin;
+  }
+
+  /** False: those there are hold for more than a month. */
+  async renew(nowMs: number): Promise<boolean> {
+    const made = await openPki({ ...this.#request, nowMs, known: this.#pki });
+    if (made.serving === this.serving && made.admin === this.admin) return false;
+    this.#pki = made;
+    return true;
+  }
+}
+
+export interface Renewed extends Omit<TrustGround, 'credentials'> {
+  readonly credentials: RenewedCredentials;
+  readonly pki: OwnPki;
+  readonly trust: Pick<Trust, 'renewed'>;
+}
+
+/** Until the server ends. */
+export function renewWhileRunning(config: Config, renewed: Renewed): void {
+  void renewOwn(renewed);
+  const { credentials, trust, clock, log, lifetime } = renewed;
+  const { clientCaFile, frontProxy } = config;
+  const following = { clock, log, signal: lifetime.signal };
+  const follow = <T>(
+    [flag, ...paths]: readonly [flag: string, ...paths: string[]],
+    known: readonly string[],
+    read: (contents: readonly string[]) => T,
+    take: (value: T) => void,
+  ): void => {
+    const changed = (value: T): void => {
+      take(value);
+      trust.renewed();
+    };
+    void followFiles({ ...following, flag, paths, read, changed }, known);
+  };
+  const files = servingFilesOf(config);
+  const { serving } = credentials;
+  if (files && serving)
+    follow(
+      [flagOf(config), files.certificate, files.key],
+      [serving.certificate, serving.key],
+      pairOf,
+      (pair) => (credentials.serving = pair),
+    );
+  /** As at the start: users are no proxies. */
+  const checked = (all: readonly string[], proxies = all, clients = all): readonly string[] => {
+    if (frontProxy.allowedNames.length === 0)
+      refuseClientsAsProxies(proxies, [renewed.pki.authority, ...clients]);
+    return all;
+  };
+  if (clientCaFile !== undefined)
+    follow(
+      ['client-ca-file', clientCaFile],
+      credentials.clientAuthorities,
+      (contents) => checked(authorityOf(contents), credentials.proxyAuthorities),
+      (all) => {
+        credentials.clientAuthorities = all;
+      },
+    );
+  if (frontProxy.caFile !== undefined)
+    follow(
+      ['requestheader-client-ca-file', frontProxy.caFile],
+      credentials.proxyAuthorities,
+      (contents) => checked(authorityOf(contents), undefined, credentials.clientAuthorities),
+      (all) => {
+        credentials.proxyAuthorities = all;
+      },
+    );
+}
+
+const authorityOf = ([pem = '']: readonly string[]): readonly string[] => [checkCertificate(pem)];
+
+/** Throws an Error while only one of the two has been replaced. */
+function pairOf([certificate = '', key = '']: readonly string[]): KeyPair {
+  if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
+    throw new Error('the key is not that of the certificate');
+  return { certificate, key };
+}
+
+async function renewOwn({ pki, trust, clock, lifetime, log }: Renewed): Promise<void> {
+  for (;;) {
+    await pause(clock, dayMs, lifetime.signal);
+    if (lifetime.signal.aborted) return;
+    if (!isFresh({ certificate: pki.authority }, systemTimeMs()))
+      log('certificate authority ends soon', { at: new X509Certificate(pki.authority).validTo });
+    try {
+      if (await pki.renew(systemTimeMs())) trust.renewed();
+    } catch (error) {
+      log('certificates were not renewed', {}, error);
+    }
+  }
+}

@@ -1,0 +1,21 @@
+// --controllers: `*` for all, NAME for that one, -NAME for all but that one.
+import { UsageError } from '../flags/config.js';
+import type { Controller } from '../controllers/framework/types.js';
+import { otherControllers } from '../controllers/registry.js';
+
+export function chosenControllers(list: readonly string[]): readonly Controller[] {
+  const known = new Set(otherControllers.map(({ name }) => name));
+  for (const item of list) {
+    const name = item.replace(/^-/, '');
+    if (item !== '*' && !known.has(name)) {
+      const all = [...known].join(', ');
+      throw new UsageError(
+        `--controllers: unknown controller ${JSON.stringify(name)}; there are ${all}`,
+      );
+    }
+  }
+  const withAll = list.includes('*');
+  return otherControllers.filter(
+    ({ name }) => !list.includes(`-${name}`) && (withAll || list.includes(name)),
+  );
+}

@@ -1,0 +1,41 @@
+// A cluster's life in plain words, for who reads the terminal. The rest of the log is for programs, too: see logger.ts.
+import type { ClusterEvent, MemberInfo } from '../../store/index.js';
+
+export function clusterWords(event: ClusterEvent): string {
+  switch (event.type) {
+    case 'waiting':
+      return `waiting for a majority, cannot reach ${listed(event.unreachable)}`;
+    case 'elected':
+      return `${nameOf(event.leader)} is elected leader in term ${event.term}`;
+    case 'leader-lost':
+      return `leader ${nameOf(event.leader)} of term ${event.term} is lost`;
+    case 'no-majority':
+      return `no majority, cannot reach ${listed(event.unreachable)}`;
+    case 'snapshot-sent':
+      return `snapshot of ${megabytes(event.bytes)} sent to ${nameOf(event.other)}`;
+    case 'snapshot-received':
+      return `snapshot of ${megabytes(event.bytes)} received from ${nameOf(event.other)}`;
+    case 'snapshot-failed':
+      return `snapshot from ${nameOf(event.other)} could not be kept: ${event.why}`;
+    case 'member-added':
+      return `member ${nameOf(event.member)} added`;
+    case 'member-removed':
+      return `member ${nameOf(event.member)} removed`;
+    case 'member-promoted':
+      return `member ${nameOf(event.member)} may vote now`;
+    case 'compacted':
+      return `history up to revision ${event.revision} compacted`;
+  }
+}
+
+/** `b (http://10.1.0.2:2380), c (http://10.1.0.3:2380)` */
+export const listed = (members: readonly MemberInfo[]): string =>
+  members
+    .map(({ name, peerUrls }) => (name === '' ? peerUrls.join() : `${name} (${peerUrls.join()})`))
+    .join(', ');
+
+/** One that has not started yet has no name. */
+const nameOf = ({ id, name, peerUrls }: MemberInfo): string =>
+  name || peerUrls.join() || id.toString(16);
+
+const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;

@@ -1,0 +1,102 @@
+// etcd's own API beside the Kubernetes one (--listen-client-urls), for etcdctl and backups. It goes around the access
+// control of the Kubernetes API, so it is off unless asked for; with --auto-tls only who has an administrator's certificate of
+// the server's authorities gets in.
+import { UsageError, type Config } from '../../flags/config.js';
+import { isSecure } from '../../flags/parser/url-parsers.js';
+import { startEtcdApi, type ListenerTls as StoreListenerTls } from '../../../store/index.js';
+import type { Pki } from '../../pki/pki.js';
+import type { Ground } from '../server-context.js';
+import { readListenerTls, type ListenerTls } from '../certs/listener-tls.js';
+import { administratorsOnly } from '../certs/peer-verification.js';
+import type { Trust } from '../certs/ca-bundle.js';
+
+/** As the listener of the Kubernetes API. */
+const graceMs = 300;
+
+export async function serveEtcdClients(
+  { store: { clients, electionMs, requestBytesMax } }: Config,
+  ground: Ground,
+  pki: Pki,
+  trust: Pick<Trust, 'authorities' | 'onChange'>,
+): Promise<void> {
+  const { node, clock, random, log, lifetime } = ground;
+  const { listenUrls, metricsUrls } = clients;
+  const urls = [...listenUrls, ...metricsUrls];
+  if (node === undefined || urls.length === 0) return;
+  const isOwn = clients.tls.auto && clients.tls.certificate === undefined;
+  if (isOwn && clients.tls.trusted !== undefined) {
+    throw new UsageError(
+      "--auto-tls takes the server's own authority: leave --trusted-ca-file out",
+    );
+  }
+  const open = (tls: ListenerTls | undefined): Promise<Opened> =>
+    startEtcdApi(node, {
+      listenClientUrls: listenUrls,
+      listenMetricsUrls: metricsUrls,
+      ...(tls && { tls: tlsMaterial(tls) }),
+      electionMs,
+      requestBytesMax,
+      clock,
+      random,
+      report: (error) => {
+        log('request of an etcd client failed', {}, error);
+      },
+    });
+  if (isOwn && urls.some(isSecure)) return followTrust(open, ground, pki, trust);
+  const named = { files: clients.tls, listenUrls: urls, directory: undefined };
+  const server = await open(
+    isOwn ? undefined : await readListenerTls({ whose: 'client', ...named }),
+  );
+  lifetime.closesLater(() => server.close(graceMs));
+}
+
+interface Opened {
+  close(graceMs: number): Promise<void>;
+}
+
+/**
+ * The port is opened anew when authorities come or go, and when the server's own certificate is renewed. That ends the
+ * connections of a withdrawn one, too: who is let in here could put it back.
+ */
+async function followTrust(
+  open: (tls: ListenerTls) => Promise<Opened>,
+  { log, lifetime }: Ground,
+  pki: Pki,
+  trust: Pick<Trust, 'authorities' | 'onChange'>,
+): Promise<void> {
+  let [serving, authorities] = [pki.serving, trust.authorities];
+  let opened: Promise<Opened | undefined> = open(ownTls(serving, authorities));
+  const stopFollowing = trust.onChange(() => {
+    if (serving === pki.serving && authorities.join() === trust.authorities.join()) return;
+    [serving, authorities] = [pki.serving, trust.authorities];
+    opened = opened
+      .then((server) => server?.close(graceMs))
+      .then(() => open(ownTls(serving, authorities)))
+      .catch((error: unknown) => {
+        log('etcd port was not opened again', {}, error);
+        return undefined;
+      });
+  });
+  lifetime.closesLater(async () => {
+    stopFollowing();
+    const server = await opened.catch(() => undefined);
+    await server?.close(graceMs);
+  });
+  await opened;
+}
+
+const ownTls = (serving: Pki['serving'], authorities: readonly string[]): ListenerTls => ({
+  ...serving,
+  trusted: authorities.join(''),
+  requiresClientCert: true,
+  rules: { refusal: administratorsOnly },
+});
+
+/** As the store's listeners take it. */
+export const tlsMaterial = (tls: ListenerTls): StoreListenerTls => ({
+  ...tls.rules,
+  cert: Buffer.from(tls.certificate),
+  key: Buffer.from(tls.key),
+  ...(tls.trusted === undefined ? {} : { trustedCa: Buffer.from(tls.trusted) }),
+  clientCertAuth: tls.requiresClientCert,
+});

@@ -1,0 +1,191 @@
+// Puts http/ together: the pipeline, and behind it the resources and the other paths.
+import type { Authenticator } from '../../auth/authentication/authenticator.js';
+import type { Authorizer } from '../../auth/authorization/authorizer.js';
+import type { Config } from '../../flags/config.js';
+import type { AuditLog } from '../../http/audit/audit-log.js';
+import type { Call, Handler, Reply } from '../../http/request-context.js';
+import type { DocumentRequest } from '../../http/response/cached-document.js';
+import { Discovery } from '../../http/endpoints/discovery.js';
+import type { Fairness } from '../../http/flow-control/controller.js';
+import type { HealthChecks } from '../../http/endpoints/healthz.js';
+import { indentBytes, prefersPretty } from '../../http/response/json-body.js';
+import type { ProtobufAnswers } from '../../http/response/protobuf-response.js';
+import { OpenApiDocuments } from './openapi-documents.js';
+import { jwksPath } from '../../http/endpoints/oidc-discovery.js';
+import { PathRoutes } from '../../http/endpoints/core-routes.js';
+import { createPipeline } from '../../http/filter-chain.js';
+import { rejectWriteToBackup } from '../../http/filters/time-travel.js';
+import type { FailureLog } from '../../http/filters/error-to-status.js';
+import type { RequestMetrics } from '../../http/filters/request-metrics.js';
+import type { RequestInfo } from '../../http/filters/request-info.js';
+import { ResourceRoutes } from '../../http/endpoints/resource-routes.js';
+import type { RestDeps } from '../../rest/rest-deps.js';
+import type { Timeline } from '../../storage/revision-timeline.js';
+import type { Rest } from '../../rest/rest-request.js';
+import { recordedOf } from './console.js';
+import type { Past } from '../time-travel/historical-api-cache.js';
+import type { SignIn } from '../auth/authenticators.js';
+import {
+  prefixEnd,
+  type KeyValueStore,
+  type MetricFamily,
+  type Obstacles,
+  type StoreNode,
+  type Trace,
+} from '../../../store/index.js';
+
+export interface HandlerParts {
+  readonly config: Config;
+  readonly isBackup?: true;
+  readonly deps: RestDeps;
+  readonly rest: Rest;
+  readonly authenticator: Authenticator;
+  readonly authorizer: Authorizer;
+  readonly signIn: SignIn;
+  readonly authorizationMetrics: () => readonly MetricFamily[];
+  readonly timeline: Timeline;
+  readonly auditLog: AuditLog | undefined;
+  readonly metrics: RequestMetrics;
+  readonly fairness: Fairness;
+  readonly protobuf: ProtobufAnswers;
+  readonly health: HealthChecks;
+  readonly failures: FailureLog;
+  readonly tellWarning: (text: string) => void;
+  readonly trace: Trace;
+  readonly obstacles?: Obstacles | undefined;
+  readonly lifetime: { readonly signal: AbortSignal };
+  /** Undefined: the store is not in this process. */
+  readonly node: StoreNode | undefined;
+  /** What /inspect shows: the store as it is, encrypted values and all. */
+  readonly store: KeyValueStore;
+  /** host:port, known once the listener listens. */
+  readonly address: () => string;
+}
+
+export function createHandler(parts: HandlerParts, past: Past): Handler {
+  const { config, metrics } = parts;
+  const routes = createRoutes(parts);
+  return createPipeline(
+    {
+      authenticator: parts.authenticator,
+      anonymous: parts.signIn.anonymous,
+      authorizer: parts.authorizer,
+      constrainedImpersonation: config.constrainedImpersonation,
+      auditLog: parts.auditLog,
+      metrics,
+      fairness: parts.fairness,
+      requestTimeoutMs: config.requestTimeoutMs,
+      failures: parts.failures,
+      trace: parts.trace,
+      obstacles: parts.obstacles,
+    },
+    (call) => {
+      if (parts.isBackup) rejectWriteToBackup(call.info);
+      return call.revision === undefined || isTimeless(call.info)
+        ? routes(call)
+        : past.handle(call, call.revision);
+    },
+  );
+}
+
+/** Health, version, metrics: of the server, which has no past. */
+const isTimeless = ({ type, path }: RequestInfo): boolean =>
+  type === 'path' && !/^\/(?:apis?|openapi|inspect)(?:\/|$)/.test(path);
+
+/** What is behind the pipeline. */
+export function createRoutes(parts: HandlerParts): Handler {
+  const { config, deps, metrics } = parts;
+  const resources = new ResourceRoutes(
+    deps.catalog,
+    parts.rest,
+    {
+      metrics,
+      protobuf: parts.protobuf,
+      watchTimeoutMinMs: config.watchTimeoutMinMs,
+      random: deps.random,
+      trace: parts.trace,
+    },
+    parts.tellWarning,
+  );
+  const paths = createPathRoutes(parts);
+  return (call) =>
+    call.info.type === 'resource' ? resources.handle(call, call.info) : paths.handle(call);
+}
+
+function createPathRoutes(parts: HandlerParts): PathRoutes {
+  const { config, deps, metrics, auditLog, health, address, node } = parts;
+  let discovery: Discovery | undefined;
+  const openapi = new OpenApiDocuments(deps.catalog, deps.types);
+  return new PathRoutes({
+    health,
+    discovery: (call) => {
+      discovery ??= new Discovery(deps.catalog, address());
+      const { acceptEncoding, ...request } = documentRequest(call);
+      // People get it indented, and not packed.
+      const asked = prefersPretty(call) ? request : { ...request, acceptEncoding };
+      return forPeople(call, discovery.answer(call.info.path, asked));
+    },
+    app: {
+      openapiV2: async (call) => openapi.v2(documentRequest(call)),
+      openapiV3: async (call) =>
+        openapi.v3(call.info.path, call.query.get('hash'), documentRequest(call)),
+      openid: {
+        issuer: () => deps.accountTokens.rules.issuers[0] ?? '',
+        jwksUrl: () => config.accountTokens.jwksUrl ?? `https://${address()}${jwksPath}`,
+        keys: () => deps.accountTokens.keys.all,
+      },
+      metrics: {
+        requests: metrics,
+        fairness: parts.fairness,
+        store: deps.store,
+        storedObjects: () => countObjects(deps),
+        auditDropped: () => auditLog?.dropped ?? 0,
+        access: () => [...parts.signIn.metrics(), ...parts.authorizationMetrics()],
+        node,
+        lifetime: parts.lifetime.signal,
+      },
+      debugTrace: async (call) => {
+        const { debugTrace } = await import('../../console/debug-trace.js');
+        return debugTrace(call, recordedOf(config, { ...parts, clock: deps.clock }));
+      },
+      changes: parts,
+      fairness: parts.fairness,
+      store: parts.store,
+      keyRoot: deps.layout.root,
+      apiPaths: () =>
+        deps.catalog
+          .groups()
+          .flatMap(({ name, versions }) =>
+            name === ''
+              ? versions.map((version) => `/api/${version}`)
+              : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
+          ),
+    },
+  });
+}
+
+const documentRequest = (call: Call): DocumentRequest => ({
+  accept: call.request.headers.accept,
+  ifNoneMatch: call.request.headers['if-none-match'],
+  acceptEncoding: call.request.headers['accept-encoding'],
+});
+
+function forPeople(call: Call, reply: Reply | undefined): Reply | undefined {
+  if (reply?.type !== 'bytes' || reply.code !== 200 || !prefersPretty(call)) return reply;
+  if (!reply.contentType.startsWith('application/json')) return reply;
+  return { ...reply, body: indentBytes(reply.body) };
+}
+
+/** One count a stored kind, for the metrics page. */
+async function countObjects({ catalog, layout, store }: RestDeps): Promise<Map<string, number>> {
+  const counts = new Map<string, number>();
+  const encoder = new TextEncoder();
+  for (const resource of catalog.all()) {
+    const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
+    if (resource.virtual || counts.has(name)) continue;
+    const key = encoder.encode(layout.prefix(resource));
+    const { count } = await store.range({ key, end: prefixEnd(key), countOnly: true });
+    counts.set(name, count);
+  }
+  return counts;
+}

@@ -1,0 +1,60 @@
+// The OpenAPI documents, loaded a moment after the start, or when somebody asks for one.
+import type { DocumentReply, DocumentRequest } from '../../http/response/cached-document.js';
+import type { OpenApiV2 } from '../../http/openapi/openapi-v2.js';
+import type { OpenApiV3 } from '../../http/openapi/openapi-v3.js';
+import { versionInfo } from '../../http/endpoints/version.js';
+import type { Catalog } from '../../kinds/resource-registry.js';
+import type { TypeRegistry } from '../../schema/type-registry.js';
+
+interface Documents {
+  readonly v2: OpenApiV2;
+  readonly v3: OpenApiV3;
+}
+
+/** The modules alone; nothing is made of them yet. One after the other: jest's loader fails where two ask for the same module. */
+export async function loadDocuments() {
+  const { OpenApiV2 } = await import('../../http/openapi/openapi-v2.js');
+  const { OpenApiV3 } = await import('../../http/openapi/openapi-v3.js');
+  const { Descriptions } = await import('../../schema/field-descriptions.js');
+  return { OpenApiV2, OpenApiV3, Descriptions };
+}
+
+export class OpenApiDocuments {
+  readonly #catalog: Catalog;
+  readonly #types: TypeRegistry;
+  #documents: Promise<Documents> | undefined;
+
+  constructor(catalog: Catalog, types: TypeRegistry) {
+    this.#catalog = catalog;
+    this.#types = types;
+  }
+
+  async v2(request: DocumentRequest): Promise<DocumentReply> {
+    const { v2 } = await this.#load();
+    return v2.answer(request);
+  }
+
+  async v3(
+    path: string,
+    hash: string | null,
+    request: DocumentRequest,
+  ): Promise<DocumentReply | undefined> {
+    const { v3 } = await this.#load();
+    return v3.answer(path, hash, request);
+  }
+
+  #load(): Promise<Documents> {
+    this.#documents ??= this.#make();
+    return this.#documents;
+  }
+
+  async #make(): Promise<Documents> {
+    const { OpenApiV2, OpenApiV3, Descriptions } = await loadDocuments();
+    const version = versionInfo()['gitVersion'] ?? '';
+    const descriptions = new Descriptions();
+    return {
+      v2: new OpenApiV2(this.#catalog, this.#types, descriptions, version),
+      v3: new OpenApiV3(this.#catalog, this.#types, descriptions, version),
+    };
+  }
+}

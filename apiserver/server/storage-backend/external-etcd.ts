@@ -1,0 +1,88 @@
+// Opens an etcd that others run as the API server's store (--etcd-servers). Several API servers may share it: the
+// controllers run on the one that holds a lease.
+import { randomUUID } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import type { Config } from '../../flags/config.js';
+import type { EtcdConfig } from '../../flags/etcd-config.js';
+import { leadByLease } from '../../controllers/framework/lease-leader-election.js';
+import type { OpenStore, StoreSurroundings } from './types.js';
+import {
+  connectEtcd,
+  StoreError,
+  UnreachedError,
+  type Clock,
+  type EtcdClientOptions,
+} from '../../../store/index.js';
+
+/** As long as kube-apiserver waits for its etcd at the start. */
+const connectMaxMs = 60_000;
+const firstTryMs = 2_000;
+const resignMaxMs = 500;
+
+export async function openEtcdStore(
+  { keyRoot }: Config,
+  etcd: EtcdConfig,
+  { clock, signal, log }: Pick<StoreSurroundings, 'clock' | 'signal' | 'log'>,
+): Promise<OpenStore> {
+  const options = {
+    ...(await clientOptions(etcd)),
+    prefix: `${keyRoot}/`,
+    clock,
+    ...(signal && { signal }),
+  };
+  const endpoints = etcd.endpoints.join(',');
+  const store = await connectEtcd({ ...options, connectMaxMs: firstTryMs })
+    .catch((error: unknown) => {
+      if (!isUnreached(error)) throw error;
+      log('etcd cannot be reached yet', { endpoints }, error);
+      return connectEtcd({ ...options, connectMaxMs });
+    })
+    .catch((error: unknown) => {
+      throw isUnreached(error) ? new UnreachedError(endpoints, error) : error;
+    });
+  const campaigning = new AbortController();
+  const leadership = leadByLease({
+    store,
+    clock,
+    key: `${keyRoot}/.leaders/controllers`,
+    identity: `${hostname()}_${randomUUID()}`,
+    signal: campaigning.signal,
+  });
+  await leadership.settled;
+  const close = store.close.bind(store);
+  store.close = async () => {
+    campaigning.abort();
+    // An etcd that does not answer is not waited for: the lease expires by itself.
+    await Promise.race([leadership.resign(), pause(clock, resignMaxMs)]);
+    await close();
+  };
+  return {
+    store,
+    node: undefined,
+    inMemory: undefined,
+    leadership,
+    // An etcd that fails is waited for.
+    failed: new Promise<never>(() => undefined),
+    removed: new Promise<void>(() => undefined),
+  };
+}
+
+const isUnreached = (error: unknown): boolean =>
+  error instanceof StoreError && error.code === 'stopped';
+
+const pause = (clock: Clock, ms: number): Promise<void> =>
+  new Promise((resolve) => {
+    clock.after(ms, resolve);
+  });
+
+async function clientOptions(etcd: EtcdConfig): Promise<EtcdClientOptions> {
+  const { endpoints, authorityFile, clientFiles } = etcd;
+  if (authorityFile === undefined && clientFiles === undefined) return { endpoints };
+  const own = clientFiles && {
+    cert: await readFile(clientFiles.certificate),
+    key: await readFile(clientFiles.key),
+  };
+  const ca = authorityFile === undefined ? {} : { ca: await readFile(authorityFile) };
+  return { endpoints, tls: { ...ca, ...own } };
+}

@@ -1,0 +1,49 @@
+// How this member reaches the others: over gRPC at the peer URLs, with TLS where they say https.
+import { join } from 'node:path';
+import { UsageError } from '../../flags/config.js';
+import type { MemberConfig } from '../../flags/member-config.js';
+import { isSecure } from '../../flags/parser/url-parsers.js';
+import { openPeers, type Clock, type Transport } from '../../../store/index.js';
+import { tlsMaterial } from '../serving/etcd-listener.js';
+import { readKeyPair, readListenerTls } from '../certs/listener-tls.js';
+
+/** Undefined: nobody is to be reached. `dataDir` keeps the certificate that --peer-auto-tls makes. `rejected`: a TLS client was not let in. */
+export async function openTransport(
+  { peers, electionMs }: Pick<MemberConfig, 'peers' | 'electionMs'>,
+  dataDir: string | undefined,
+  clock: Clock,
+  rejected?: (from: string, why: string) => void,
+): Promise<Transport | undefined> {
+  const { listenUrls, advertiseUrls, tls: files } = peers;
+  if (listenUrls.length === 0) return undefined;
+  if (listenUrls.some(isSecure) && !listenUrls.every(isSecure)) {
+    throw new UsageError('--listen-peer-urls must be all http or all https');
+  }
+  const material = await readListenerTls({
+    whose: 'peer',
+    files,
+    listenUrls,
+    directory: dataDir && join(dataDir, 'fixtures', 'peer'),
+  });
+  if (material === undefined) return openPeers({ listenUrls, advertiseUrls, clock, electionMs });
+  const { trusted, rules } = material;
+  const { dialing } = files;
+  const shown = dialing
+    ? await readKeyPair('peer-client-', dialing.certificate, dialing.key)
+    : material;
+  return openPeers({
+    listenUrls,
+    advertiseUrls,
+    listenTls: tlsMaterial(material),
+    tls: {
+      ...rules,
+      cert: Buffer.from(shown.certificate),
+      key: Buffer.from(shown.key),
+      ...(trusted === undefined ? {} : { ca: Buffer.from(trusted) }),
+      trustsAnyone: files.auto && files.certificate === undefined,
+    },
+    ...(rejected && { rejected }),
+    clock,
+    electionMs,
+  });
+}

@@ -1,0 +1,177 @@
+// History: the recent events of one kind, oldest first, so that a watch may begin a little in the past. Bounded
+// by count and by bytes; what falls out is replayed from the store. An event makes its frames once, on demand.
+import type { Codec } from '../codec.js';
+import { KeptLines, remade } from '../serialization-cache.js';
+import type { StoredEntry } from './entry.js';
+import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.js';
+
+const overheadBytes = 300;
+/** Thousands of selectors may go over so many in one turn. */
+const fewLabels = 32;
+
+/** One change of one object: at least one of `before` and `after` is there. */
+export class Change {
+  readonly revision: number;
+  /** `namespace/name` or `name`. */
+  readonly path: string;
+  readonly before: StoredEntry | undefined;
+  readonly after: StoredEntry | undefined;
+  /** What it keeps in memory: both states, and a frame made of each. */
+  readonly sizeBytes: number;
+  private readonly codec: Codec;
+  private added: WatchFrameEvent | undefined;
+  private modified: WatchFrameEvent | undefined;
+  private deleted: WatchFrameEvent | undefined;
+  private isLabelled: boolean | undefined;
+
+  constructor(
+    codec: Codec,
+    at: { readonly revision: number; readonly path: string },
+    before: StoredEntry | undefined,
+    after: StoredEntry | undefined,
+  ) {
+    this.codec = codec;
+    this.revision = at.revision;
+    this.path = at.path;
+    this.before = before;
+    this.after = after;
+    const stateBytes = (before?.keptBytes ?? 0) + (after?.keptBytes ?? 0);
+    this.sizeBytes = 2 * stateBytes + at.path.length + overheadBytes;
+  }
+
+  /** What a watcher goes over. */
+  get readBytes(): number {
+    return 2 * ((this.before?.sizeBytes ?? 0) + (this.after?.sizeBytes ?? 0)) + overheadBytes;
+  }
+
+  /** True: each selector that is asked about it may take long. */
+  get hasManyLabels(): boolean {
+    this.isLabelled ??= [this.before, this.after].some(
+      (entry) => entry !== undefined && Object.keys(entry.labels).length > fewLabels,
+    );
+    return this.isLabelled;
+  }
+
+  /**
+   * What a watcher with this filter sees of the change: an object that leaves the selection is DELETED (its
+   * last selected state, at this revision), one that enters it is ADDED.
+   */
+  frameFor(selects: ((entry: CacheEntry) => boolean) | undefined): WatchFrameEvent | undefined {
+    const { before, after } = this;
+    const was = before !== undefined && (selects === undefined || selects(before));
+    const is = after !== undefined && (selects === undefined || selects(after));
+    if (is && was) return (this.modified ??= { ...frame('MODIFIED', after), before });
+    if (is) return (this.added ??= frame('ADDED', after));
+    if (!was) return undefined;
+    return (this.deleted ??= frame('DELETED', this.lastState(before)));
+  }
+
+  private lastState(before: StoredEntry): Pick<StoredEntry, 'bytes' | 'keptBytes'> {
+    const { keptBytes } = before;
+    const restamp = (): Uint8Array => this.codec.restamp(before.bytes, this.revision);
+    const bytes = restamp();
+    return before.isGrown ? Object.assign(remade(restamp), { keptBytes }) : { bytes, keptBytes };
+  }
+}
+
+export const frame = (
+  type: WatchFrameEvent['type'],
+  object: Pick<CacheEntry, 'bytes'> & { readonly keptBytes?: number },
+): WatchFrameEvent => ({
+  type,
+  object,
+  frames: new KeptLines(object.keptBytes ?? object.bytes.length),
+});
+
+/** The last change that was looked at; without a path: the last one of the revision. */
+export interface Seen {
+  readonly revision: number;
+  readonly path?: string | undefined;
+}
+
+/**
+ * Changes stand at places, counted from the first there ever was: who reads it keeps a place and nothing else, and
+ * sees when what he comes to was dropped.
+ */
+export class History {
+  /** Every change after this revision is here (and none at or before it that matters). */
+  private start: number;
+  /** Undefined before `head`: a dropped change holds no memory. */
+  private changes: (Change | undefined)[] = [];
+  private head = 0;
+  private newest: Seen = { revision: 0 };
+  /** What who has not looked at the newest change has seen. */
+  beforeNewest: Seen = { revision: 0 };
+  /** The place of `changes[0]`. */
+  private offset = 0;
+  private sizeBytes = 0;
+  private readonly countMax: number;
+  private readonly bytesMax: number;
+
+  constructor(start: number, countMax: number, bytesMax: number) {
+    this.start = start;
+    this.countMax = countMax;
+    this.bytesMax = bytesMax;
+  }
+
+  /** A watch from this revision (exclusive) or a later one finds everything here. */
+  get startRevision(): number {
+    return this.start;
+  }
+
+  push(change: Change): void {
+    const { revision, path } = change;
+    this.beforeNewest =
+      this.newest.revision === revision ? this.newest : { revision: revision - 1 };
+    this.newest = { revision, path };
+    this.changes.push(change);
+    this.sizeBytes += change.sizeBytes;
+    while (
+      this.changes.length - this.head > this.countMax ||
+      (this.sizeBytes > this.bytesMax && this.changes.length - this.head > 1)
+    ) {
+      this.dropOldest();
+    }
+  }
+
+  /** The place of the oldest change that is here. */
+  get first(): number {
+    return this.offset + this.head;
+  }
+
+  /** The place of the next one to happen. */
+  get end(): number {
+    return this.offset + this.changes.length;
+  }
+
+  /** Undefined: dropped, or still to happen. */
+  at(place: number): Change | undefined {
+    return this.changes[place - this.offset];
+  }
+
+  /** The first place above `revision`, which must not be below startRevision. */
+  placeAfter(revision: number): number {
+    let low = this.first;
+    let high = this.end;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.at(middle)?.revision ?? 0) <= revision) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  private dropOldest(): void {
+    const oldest = this.changes[this.head];
+    if (oldest === undefined) return;
+    this.start = oldest.revision;
+    this.sizeBytes -= oldest.sizeBytes;
+    this.changes[this.head] = undefined;
+    this.head += 1;
+    if (this.head > 1024 && this.head * 2 > this.changes.length) {
+      this.changes = this.changes.slice(this.head);
+      this.offset += this.head;
+      this.head = 0;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+// Loading a kind: all its objects as of one revision, page by page, so that a large kind does not hold the
+// store or this process up.
+import { nextTurn } from '../../../runtime/scheduler/work-budget.js';
+import { guarded } from '../store-errors.js';
+import { encodeKey } from '../store-keys.js';
+import { prefixEnd, type KeyValue, type KeyValueStore } from '../../../store/index.js';
+
+const pageSize = 2_000;
+
+/** Gives `take` one page after the other, in key order; returns the revision all of it is from. */
+export async function loadKind(
+  store: KeyValueStore,
+  prefix: string,
+  take: (kvs: readonly KeyValue[]) => void,
+): Promise<number> {
+  const end = prefixEnd(encodeKey(prefix));
+  let key = encodeKey(prefix);
+  let revision = 0;
+  for (;;) {
+    const at = revision === 0 ? {} : { revision };
+    const page = await guarded(store.range({ key, end, limit: pageSize, ...at }));
+    if (revision === 0) revision = page.revision;
+    if (page.kvs.length > 0) take(page.kvs);
+    const last = page.kvs.at(-1);
+    if (!page.more || last === undefined) return revision;
+    key = Uint8Array.of(...last.key, 0);
+    // A store in this process may have answered without one.
+    await nextTurn();
+  }
+}

@@ -1,0 +1,311 @@
+// WatchCaches: one watch of the whole registry, dealt out to a cache per served kind. All caches have seen the
+// same revision, so "fresh enough" is one number. watch-cache.ts is one kind's part; lists are in lists.ts.
+import { apiVersionOf } from '../../apimachinery/kube-object.js';
+import type { InsteadOfCopies } from '../../apimachinery/json/spliced-defaults.js';
+import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
+import { Codec } from '../codec.js';
+import { Freshness } from './revision-fetcher.js';
+import type { KeyedResource, KeyLayout, StoredKind } from '../keys.js';
+import type { CacheLimits, CacheSource } from './cache-source.js';
+import { WatchCache } from './watch-cache.js';
+import { nextTurn, Slices } from '../../../runtime/scheduler/work-budget.js';
+import { decodeKey, encodeKey } from '../store-keys.js';
+import type { Stop } from './watch-cache-types.js';
+import { tooLargeVersion } from './version-errors.js';
+import {
+  pause,
+  prefixEnd,
+  StoreError,
+  type Clock,
+  type KeyValueStore,
+  type Tracer,
+  type WatchEvent,
+} from '../../../store/index.js';
+
+export { WatchCache } from './watch-cache.js';
+
+/** The part of a Resource row that the caches need. */
+export interface CachedResource extends KeyedResource {
+  readonly group: string;
+  readonly version: string;
+  readonly plural: string;
+  readonly kind: string;
+  readonly storage: StoredKind & {
+    readonly conversion?: {
+      readonly fromStored: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
+      readonly toStored: (object: KubeObject) => KubeObject;
+    };
+    readonly upgrade?: (object: KubeObject) => KubeObject;
+    readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
+    readonly fillZeros?: (object: KubeObject) => boolean;
+    readonly trim?: (object: KubeObject) => void;
+    readonly keepsVersion?: boolean;
+    readonly completesNew?: boolean;
+    readonly addedBytes?: () => number;
+  };
+  readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
+}
+
+/** Hears of every key that changes below the root, without values: `pods`, `default/web-1`. */
+export type KeyObserver = (storagePath: string, objectPath: string) => void;
+
+const defaultLimits: CacheLimits = { historyCountMax: 20_000, historyBytesMax: 16 << 20 };
+/** How long a read waits for a revision that has not come yet, as kube-apiserver does. */
+const waitMaxMs = 3_000;
+const retryFeedMs = 500;
+/** Events of one revision that are dealt out in one turn of the event loop. */
+const dealtMax = 200;
+
+interface Waiter {
+  readonly revision: number;
+  readonly resolve: () => void;
+}
+
+export class WatchCaches implements CacheSource {
+  readonly store: KeyValueStore;
+  readonly clock: Clock;
+  readonly layout: KeyLayout;
+  readonly freshness: Freshness;
+  readonly trace: Tracer;
+  readonly slices = new Slices();
+  private readonly limits: CacheLimits;
+  private readonly rootPrefix: string;
+  /** Storage path -> the caches of the versions served from it (nearly always one). */
+  private readonly byPath = new Map<string, WatchCache[]>();
+  private readonly byResource = new Map<string, { row: CachedResource; cache: WatchCache }>();
+  private readonly retired = new WeakSet<CachedResource>();
+  private readonly observers = new Set<KeyObserver>();
+  private tellReached: (revision: number) => void = () => undefined;
+  /** In order of revision. */
+  private waiters: Waiter[] = [];
+  private seen = 0;
+  /** Aborted and replaced when the store turns out to have been restored to an earlier state. */
+  private epoch = new AbortController();
+  private ended: Promise<void> | undefined;
+
+  constructor(
+    store: KeyValueStore,
+    layout: KeyLayout,
+    clock: Clock,
+    trace: Tracer = {},
+    limits: CacheLimits = defaultLimits,
+  ) {
+    this.trace = trace;
+    this.store = store;
+    this.layout = layout;
+    this.clock = clock;
+    this.limits = limits;
+    this.rootPrefix = `${layout.root}/`;
+    this.freshness = new Freshness(store, layout.root);
+  }
+
+  get revision(): number {
+    return this.seen;
+  }
+
+  /** A row that has changed (a CRD's) gets a new cache; the old one's watchers are ended. */
+  for(resource: CachedResource): WatchCache {
+    const id = idOf(resource);
+    const known = this.byResource.get(id);
+    if (known?.row === resource) return known.cache;
+    const cache = new WatchCache(this, cachedKind(resource, this.layout), this.limits);
+    // A request that began with a row since replaced reads beside the new row's cache, not in its place.
+    if (this.retired.has(resource)) return cache;
+    const old = this.forget(id);
+    this.byResource.set(id, { row: resource, cache });
+    const path = this.layout.path(resource);
+    this.byPath.set(path, [...(this.byPath.get(path) ?? []), cache]);
+    // Last: whoever followed the old one asks for the new one at once.
+    old?.reset();
+    return cache;
+  }
+
+  /** A row that is served no more (a CRD's, replaced or gone): its watches end. */
+  remove(resource: CachedResource): void {
+    this.retired.add(resource);
+    const id = idOf(resource);
+    if (this.byResource.get(id)?.row === resource) this.forget(id)?.reset();
+  }
+
+  /** Resolves when the caches can be read; they then follow the store until `signal` aborts. */
+  async start(signal: AbortSignal): Promise<void> {
+    this.reach(await this.freshness.revision());
+    this.ended = this.run(signal);
+  }
+
+  /** Hears of each revision that the store comes to; there is one who does. */
+  follow(tellReached: (revision: number) => void): void {
+    this.tellReached = tellReached;
+  }
+
+  observe(observer: KeyObserver): Stop {
+    this.observers.add(observer);
+    return () => this.observers.delete(observer);
+  }
+
+  async storeRevision(): Promise<number> {
+    const { seen, epoch } = this;
+    const revision = await this.freshness.revision();
+    // A linearizable read covers every event seen before it, unless etcd was restored in between.
+    if (revision < seen && epoch === this.epoch) {
+      this.epoch = new AbortController();
+      epoch.abort();
+      this.reach(revision);
+      this.resetAll();
+    }
+    return revision;
+  }
+
+  async reached(revision: number): Promise<void> {
+    if (revision <= this.seen) return;
+    const isReached = await new Promise<boolean>((resolve) => {
+      const waiter: Waiter = {
+        revision,
+        resolve: () => {
+          cancel();
+          resolve(true);
+        },
+      };
+      const cancel = this.clock.after(waitMaxMs, () => {
+        this.waiters = this.waiters.filter((other) => other !== waiter);
+        resolve(false);
+      });
+      this.addWaiter(waiter);
+    });
+    if (!isReached) throw tooLargeVersion(revision, this.seen);
+  }
+
+  /** Resolves when all who follow the caches have been told of this revision, however long it takes; or nobody is told any more. */
+  async told(revision: number): Promise<void> {
+    if (revision <= this.seen) return;
+    const isTold = new Promise<void>((resolve) => {
+      this.addWaiter({ revision, resolve });
+    });
+    await Promise.race([isTold, this.ended]);
+  }
+
+  private addWaiter(waiter: Waiter): void {
+    let at = this.waiters.length;
+    while (at > 0 && (this.waiters[at - 1]?.revision ?? 0) > waiter.revision) at -= 1;
+    this.waiters.splice(at, 0, waiter);
+  }
+
+  private forget(id: string): WatchCache | undefined {
+    const known = this.byResource.get(id);
+    if (known === undefined) return undefined;
+    this.byResource.delete(id);
+    const path = this.layout.path(known.row);
+    const rest = (this.byPath.get(path) ?? []).filter((cache) => cache !== known.cache);
+    if (rest.length === 0) this.byPath.delete(path);
+    else this.byPath.set(path, rest);
+    return known.cache;
+  }
+
+  private async run(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      let isCompacted = false;
+      const { epoch } = this;
+      try {
+        await this.feed(signal, epoch.signal);
+      } catch (error) {
+        // Compacted under us, or the store is without a leader: start over from now.
+        isCompacted = error instanceof StoreError && error.code === 'compacted';
+      }
+      // storeRevision() has already dropped the caches and set the revision to continue from.
+      if (epoch.signal.aborted && !signal.aborted) continue;
+      if (!isCompacted) {
+        this.resetAll();
+        if (signal.aborted) return;
+        await pause(this.clock, retryFeedMs, signal);
+      }
+      try {
+        this.reach(await this.freshness.revision());
+      } catch {
+        // Not back yet; the next round tries again.
+      }
+      // What was loaded meanwhile has missed what came after it was loaded.
+      this.resetAll();
+    }
+  }
+
+  private resetAll(): void {
+    for (const { cache } of [...this.byResource.values()]) cache.reset();
+  }
+
+  private async feed(signal: AbortSignal, epoch: AbortSignal): Promise<void> {
+    const key = encodeKey(this.rootPrefix);
+    const query = { key, end: prefixEnd(key), startRevision: this.seen + 1, progress: true };
+    for await (const { events, revision } of this.store.watch(
+      query,
+      AbortSignal.any([signal, epoch]),
+    )) {
+      for (const [at, event] of events.entries()) {
+        // A reset may bring thousands.
+        if (at > 0 && at % dealtMax === 0) await nextTurn();
+        if (epoch.aborted) return;
+        this.deal(event);
+      }
+      if (epoch.aborted) return;
+      this.reach(Math.max(this.seen, revision));
+    }
+  }
+
+  private deal(event: WatchEvent): void {
+    const below = decodeKey(event.kv.key).slice(this.rootPrefix.length);
+    const slash = below.indexOf('/');
+    const second = below.indexOf('/', slash + 1);
+    // A path has one segment (`pods`) or two (`services/specs`, `example.com/widgets`).
+    const depth = second > 0 && this.byPath.has(below.slice(0, second)) ? second : slash;
+    const storagePath = below.slice(0, depth);
+    const path = below.slice(depth + 1);
+    for (const cache of this.byPath.get(storagePath) ?? []) applyTo(cache, event, path);
+    for (const observer of this.observers) observer(storagePath, path);
+  }
+
+  private reach(revision: number): void {
+    if (revision !== this.seen) this.tellReached(revision);
+    this.seen = revision;
+    let due = 0;
+    while (due < this.waiters.length && (this.waiters[due]?.revision ?? 0) <= this.seen) due += 1;
+    if (due > 0) for (const { resolve } of this.waiters.splice(0, due)) resolve();
+  }
+}
+
+/** A value that is no object costs those who follow its kind a new start, and nobody else anything. */
+function applyTo(cache: WatchCache, event: WatchEvent, path: string): void {
+  try {
+    cache.apply(event, path);
+  } catch {
+    cache.reset();
+  }
+}
+
+const idOf = ({ group, version, plural }: CachedResource): string =>
+  `${group}/${version}/${plural}`;
+
+export function codecFor(resource: CachedResource): Codec {
+  const { storage } = resource;
+  return new Codec({
+    kind: resource.kind,
+    apiVersion: apiVersionOf(resource.group, resource.version),
+    storedKind: storage.kind,
+    storedApiVersion: storage.apiVersion,
+    ...storage.conversion,
+    ...(storage.upgrade === undefined ? {} : { upgrade: storage.upgrade }),
+    ...(storage.repair === undefined ? {} : { repair: storage.repair }),
+    ...(storage.fillZeros === undefined ? {} : { fillZeros: storage.fillZeros }),
+    ...(storage.trim === undefined ? {} : { trim: storage.trim }),
+    ...(storage.keepsVersion === undefined ? {} : { keepsVersion: storage.keepsVersion }),
+    ...(storage.completesNew === undefined ? {} : { completesNew: storage.completesNew }),
+    ...(storage.addedBytes === undefined ? {} : { addedBytes: storage.addedBytes }),
+  });
+}
+
+function cachedKind(resource: CachedResource, layout: KeyLayout): WatchCache['kind'] {
+  return {
+    prefix: layout.prefix(resource),
+    codec: codecFor(resource),
+    isNamespaced: resource.scope === 'Namespaced',
+    selectableFields: resource.selectableFields,
+  };
+}

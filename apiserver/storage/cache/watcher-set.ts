@@ -1,0 +1,156 @@
+// KindWatches: the open watches of one kind, and the recent changes from which they start or go on. Read next: watcher.ts.
+import type { Codec } from '../codec.js';
+import type { Slices } from '../../../runtime/scheduler/work-budget.js';
+import { followFromStore, type ReplayVisitor } from '../store-replay.js';
+import type { CachedKind, CacheLimits } from './cache-source.js';
+import type { EntryReader, StoredEntry } from './entry.js';
+import { Change, frame, History } from './event-history.js';
+import type { WatchStart } from './read-version.js';
+import type { WatchFrameEvent, WatchSink } from './watch-cache-types.js';
+import { Watcher, type Watched, type WatchFilter, type WatchOptions } from './watcher.js';
+import { WatcherIndex } from './watcher-index.js';
+import type { Clock, KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
+
+/** Watchers that the trace names: of thousands nobody looks at each. */
+const toldMax = 20;
+
+/** The cache whose kind is watched. */
+export interface WatchedCache {
+  readonly clock: Clock;
+  readonly store: KeyValueStore;
+  readonly trace: Tracer;
+  readonly kind: CachedKind;
+  /** Everything up to this revision has been offered. */
+  readonly revision: number;
+  readonly isLoaded: boolean;
+  readonly slices: Slices;
+  /** Those that a filter's `selects` is to be asked of, as they are now. */
+  inScope(filter: WatchFilter): StoredEntry[];
+}
+
+export class KindWatches implements Watched {
+  private readonly cache: WatchedCache;
+  private readonly reader: EntryReader;
+  private readonly limits: CacheLimits;
+  private readonly watchers: WatcherIndex;
+  /** What was read from the store, for as long as a watch keeps it. */
+  private readonly replayed = new WeakMap<WatchEvent, Change>();
+  history: History;
+
+  constructor(cache: WatchedCache, reader: EntryReader, limits: CacheLimits) {
+    this.cache = cache;
+    this.reader = reader;
+    this.limits = limits;
+    this.watchers = new WatcherIndex(cache.kind.isNamespaced);
+    // What had happened by then is read from the store.
+    const { standsStill, currentRevision = 0 } = cache.store;
+    const start = standsStill === true ? currentRevision : 0;
+    this.history = new History(start, limits.historyCountMax, limits.historyBytesMax);
+  }
+
+  get trace(): Tracer {
+    return this.cache.trace;
+  }
+
+  get clock(): Clock {
+    return this.cache.clock;
+  }
+
+  get revision(): number {
+    return this.cache.revision;
+  }
+
+  get isNamespaced(): boolean {
+    return this.cache.kind.isNamespaced;
+  }
+
+  get slices(): Slices {
+    return this.cache.slices;
+  }
+
+  get size(): number {
+    return this.watchers.size;
+  }
+
+  open(start: WatchStart, options: WatchOptions, sink: WatchSink): Watcher {
+    const watcher = new Watcher(this, options, sink);
+    if (!this.cache.isLoaded) {
+      watcher.end(); // the feed broke since: the client starts over
+      return watcher;
+    }
+    this.watchers.add(watcher);
+    if (start.type === 'after') watcher.beginAfter(start.revision);
+    else if (start.type === 'now') watcher.beginAfter(this.revision);
+    else {
+      const entries = start.entries ?? this.cache.inScope(options);
+      const state = asAdded(this.cache.kind.codec, entries);
+      watcher.beginWith(state, start.endBookmark);
+    }
+    return watcher;
+  }
+
+  offer(change: Change): void {
+    this.history.push(change);
+    this.watchers.forEach(change.path, (watcher) => {
+      watcher.offer(change);
+    });
+    if (this.cache.trace.mark !== undefined) this.tellOf(change);
+  }
+
+  private tellOf({ revision, path }: Change): void {
+    const ids: string[] = [];
+    let watchers = 0;
+    this.watchers.forEach(path, ({ id }) => {
+      watchers++;
+      if (id !== undefined && ids.length < toldMax) ids.push(id);
+    });
+    const key = this.cache.kind.prefix + path;
+    this.cache.trace.mark?.('watched', { revision, key, watchers, ids });
+  }
+
+  endAll(): void {
+    for (const watcher of this.watchers.everyone()) watcher.end();
+  }
+
+  /** The kind was loaded at `revision`: what came before is not in the history. */
+  restart(revision: number): void {
+    const { historyCountMax, historyBytesMax } = this.limits;
+    this.history = new History(revision, historyCountMax, historyBytesMax);
+  }
+
+  detach(watcher: Watcher): void {
+    this.watchers.delete(watcher);
+  }
+
+  bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent {
+    const { kind, apiVersion } = this.cache.kind.codec.form;
+    const annotations = endsInitialEvents
+      ? { annotations: { 'k8s.io/initial-events-end': 'true' } }
+      : {};
+    const object = {
+      kind,
+      apiVersion,
+      metadata: { resourceVersion: String(revision), creationTimestamp: null, ...annotations },
+    };
+    const made = frame('BOOKMARK', { bytes: Buffer.from(JSON.stringify(object)) });
+    return endsInitialEvents ? { ...made, endsInitialEvents } : made;
+  }
+
+  async replay(after: number, signal: AbortSignal, visit: ReplayVisitor): Promise<void> {
+    const { store, kind } = this.cache;
+    await followFromStore(
+      { store, prefix: kind.prefix, reader: this.reader, shared: this.replayed },
+      after,
+      signal,
+      visit,
+    );
+  }
+}
+
+/** As if all had just been made. */
+function* asAdded(codec: Codec, entries: readonly StoredEntry[]): Generator<Change> {
+  for (const entry of entries) {
+    const { revision, path } = entry;
+    yield new Change(codec, { revision, path }, undefined, entry);
+  }
+}

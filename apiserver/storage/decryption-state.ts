@@ -1,0 +1,72 @@
+// The encryption layer records here what the codec needs to know about a stored value. The notes
+// are keyed by the byte array, so the caches in between do not have to carry them.
+import { ApiError } from '../apimachinery/api-error.js';
+import type { KeyValue, KeyValueStore } from '../../store/index.js';
+
+/** The store as the API sees it. It has `decrypt` if encryption at rest is configured. */
+export interface DecryptingStore extends KeyValueStore {
+  decrypt?(kv: KeyValue): Uint8Array;
+}
+
+const dated = new WeakSet<Uint8Array>();
+const unread = new WeakMap<Uint8Array, Unread>();
+
+export interface Unread {
+  readonly why: string;
+  /** Decrypts with the current keys. Returns undefined if they have not changed. */
+  readonly openAgain: () => Uint8Array | undefined;
+}
+
+/** Marks a value that was not encrypted with the current write key. */
+export const noteDated = (value: Uint8Array): void => {
+  dated.add(value);
+};
+
+export const isDated = (value: Uint8Array): boolean => dated.has(value);
+
+/** Marks a value that could not be decrypted. */
+export const noteUnread = (value: Uint8Array, note: Unread): void => {
+  unread.set(value, note);
+};
+
+/** Retries a failed decryption, because the keys may have been reloaded since. */
+export const asReadNow = (value: Uint8Array): Uint8Array => unread.get(value)?.openAgain() ?? value;
+
+/** A stored value cannot be decrypted or decoded. */
+export class UnreadableValue extends ApiError {
+  /** Undefined once the message names the key. */
+  readonly #reason: string | undefined;
+
+  constructor(message: string, cause: unknown, namesKey: boolean) {
+    super(500, 'InternalError', `Internal error occurred: ${message}`, {
+      details: { causes: [{ message }] },
+      cause,
+    });
+    this.#reason = namesKey ? undefined : message;
+  }
+
+  withKey(key: string): UnreadableValue {
+    if (this.#reason === undefined) return this;
+    const message = `unable to decode key ${JSON.stringify(key)}: ${this.#reason}`;
+    return new UnreadableValue(message, this.cause, true);
+  }
+}
+
+export function unreadable(value: Uint8Array, cause: unknown): UnreadableValue {
+  const note = unread.get(value);
+  if (note !== undefined) return new UnreadableValue(note.why, cause, true);
+  const parsing = cause instanceof Error ? cause.message : String(cause);
+  return new UnreadableValue(isEncrypted(value) ? encryptedMessage : parsing, cause, false);
+}
+
+/** Adds the key to an error of the codec, which sees only values. */
+export const namingKey = (error: unknown, key: string): unknown =>
+  error instanceof UnreadableValue ? error.withKey(key) : error;
+
+/** An encrypted value without a note was read by a server that has no encryption configuration. */
+const encryptedMessage =
+  'identity transformer tried to read encrypted data: --encryption-provider-config is not set';
+const encryptedPrefix = Buffer.from('k8s:enc:');
+
+export const isEncrypted = (value: Uint8Array): boolean =>
+  encryptedPrefix.equals(value.subarray(0, encryptedPrefix.length));

@@ -1,0 +1,96 @@
+// The answer of a webhook, and what is wrong with it, in the words of Kubernetes' own client: those are what people search for.
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Readable } from 'node:stream';
+import { quote } from '../apimachinery/api-error.js';
+import { parseJson } from '../apimachinery/json/json.js';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { answerDepthMax, checkValues } from './response-limits.js';
+
+export interface WebhookResponse {
+  readonly statusCode: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Readable;
+}
+
+const errorTextMax = 2048;
+
+const refusals: Readonly<Record<number, string>> = {
+  400: 'the server rejected our request for an unknown reason',
+  401: 'the server has asked for the client to provide credentials',
+  404: 'the server could not find the requested resource',
+  405: 'the server does not allow this method on the requested resource',
+  409: 'the server reported a conflict',
+  422: 'the server rejected our request due to an error in our request',
+  429: 'the server has received too many requests and has asked us to try again later',
+  503: 'the server is currently unable to handle the request',
+  504: 'the server was unable to return a response in the time allotted, but may still be processing the request',
+};
+
+/** The JSON that it holds. `asked`: that of the question. `beside`: so many values more. Throws an Error. */
+export function readAnswer(
+  { statusCode, headers }: WebhookResponse,
+  body: Buffer,
+  asked: string,
+  beside?: number,
+): Json {
+  const type = headers['content-type'] ?? '';
+  if (statusCode < 200 || statusCode > 299) {
+    const told = type.startsWith('application/json') ? messageOf(body) : '';
+    if (told !== '') throw new Error(told);
+    const isText = type === '' || type.startsWith('text/');
+    const said = isText ? body.toString('utf8', 0, errorTextMax).trim() : 'unknown';
+    throw new Error(refusalOf(statusCode, said));
+  }
+  if (body.length === 0)
+    throw new Error(`0-length response with status code: ${statusCode} and content type: ${type}`);
+  // Some .NET servers start their JSON with a byte order mark.
+  return contentOf(body.toString().replace(/^\uFEFF/, ''), asked, beside);
+}
+
+/** Of a Status; '' for anything else. */
+function messageOf(body: Buffer): string {
+  if (body.length > errorTextMax) return '';
+  try {
+    const status: unknown = JSON.parse(body.toString());
+    if (typeof status !== 'object' || status === null) return '';
+    const { kind, message } = status as Record<string, unknown>; // as: an object
+    return kind === 'Status' && typeof message === 'string' ? message : '';
+  } catch {
+    return '';
+  }
+}
+
+/** Go's client takes what does not begin as an object or a list for YAML: a page is a text. */
+function contentOf(text: string, asked: string, beside?: number): Json {
+  const head = "couldn't get version/kind; json parse error: ";
+  let answer: Json;
+  try {
+    answer = /^\s*[[{]/.test(text) ? parseForeign(text, asked, beside) : plainOf(text);
+  } catch (error) {
+    throw new Error(head + (error instanceof Error ? error.message : ''), { cause: error });
+  }
+  if (answer === null || isJsonObject(answer)) return answer;
+  const type = Array.isArray(answer) ? 'array' : (typeof answer).replace('boolean', 'bool');
+  throw new Error(`${head}json: cannot unmarshal ${type} into Go value of type ${goType}`);
+}
+
+const goType =
+  'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
+
+const plainOf = (text: string): Json =>
+  /^\s*(?:null|true|false|-?\d+(?:\.\d+)?)\s*$/.test(text) ? parseJson(text) : text;
+
+/** `asked`: the question's JSON. Throws an Error for what is no JSON, too deep or too much. */
+export function parseForeign(text: string, asked: string, beside?: number): Json {
+  checkValues(text, asked, beside);
+  return parseJson(text, { depthMax: answerDepthMax });
+}
+
+function refusalOf(code: number, said: string): string {
+  if (code === 403) return said;
+  const known = refusals[code];
+  if (known !== undefined) return known;
+  return code >= 500
+    ? `an error on the server (${quote(said)}) has prevented the request from succeeding`
+    : `the server responded with the status code ${code} but did not return more information`;
+}

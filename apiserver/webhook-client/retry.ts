@@ -1,0 +1,67 @@
+// A call of a webhook that everybody's requests depend on: when it was the way there that failed, it is tried again, a little later each
+// time.
+import { pause, type Clock } from '../../store/index.js';
+import type { Json } from '../apimachinery/kube-object.js';
+import type { WebhookClient, WebhookPlace } from './webhook-client.js';
+
+/** How a call ended. */
+export type CallResult = 'success' | 'canceled' | 'timeout' | 'error';
+
+export interface Patience {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Who waits for the answer. */
+  readonly whom?: string;
+  /** Of each try. */
+  readonly timeoutMs: number;
+  /** Before the second try. */
+  readonly pauseMs?: number;
+  readonly called?: (result: CallResult, seconds: number) => void;
+  /** It is not tried again. */
+  readonly gaveUp?: (result: CallResult) => void;
+}
+
+const triesMax = 5;
+const growth = 1.5;
+
+/** Rejects with the last try's Error. */
+export async function callPatiently(
+  client: WebhookClient,
+  place: WebhookPlace,
+  body: string,
+  { clock, signal, whom, timeoutMs, pauseMs = 500, called, gaveUp }: Patience,
+): Promise<Json> {
+  for (let tries = 1; ; tries++) {
+    const startMs = clock.monotonic();
+    const tell = (result: CallResult): void => {
+      called?.(result, (clock.monotonic() - startMs) / 1000);
+    };
+    try {
+      const answer = await client.call(place, body, timeoutMs, signal, whom);
+      tell('success');
+      return answer;
+    } catch (error) {
+      const result = resultOf(error, signal);
+      tell(result);
+      if (tries === triesMax || signal.aborted || !isWorthAnother(error)) {
+        gaveUp?.(result);
+        throw error;
+      }
+    }
+    await pause(clock, pauseMs * growth ** (tries - 1), signal);
+  }
+}
+
+function resultOf(error: unknown, signal: AbortSignal): CallResult {
+  if (signal.aborted) return 'canceled';
+  return error instanceof Error && error.message.endsWith('context deadline exceeded')
+    ? 'timeout'
+    : 'error';
+}
+
+/** As Kubernetes' client: a connection that broke, a server that is busy or has failed. */
+const isWorthAnother = (error: unknown): boolean =>
+  error instanceof Error &&
+  /connection reset by peer|EOF$|an error on the server|too many requests|time allotted/.test(
+    error.message,
+  );

@@ -1,0 +1,94 @@
+// The HTTP/1.1 connections to one webhook. A TLS handshake blocks the event loop for a millisecond
+// or two, so only a few start per iteration, round-robin by user.
+import { Agent, type RequestOptions } from 'node:https';
+import type { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers';
+import { createSecureContext, type ConnectionOptions } from 'node:tls';
+import { clientTlsOptions, serverNameOf } from '../../store/index.js';
+import { misnamed } from './verify-san.js';
+
+/** How the webhook and this server authenticate each other. */
+export interface Trust {
+  /** The webhook's certificate must be valid for one of these. */
+  readonly names: readonly string[];
+  /** A PEM bundle. The default is the system's root CAs. */
+  readonly authorities: string | undefined;
+  /** Skips verification. Only the server's operator can ask for that. */
+  readonly isTrusted: boolean;
+  /** The client certificate and its key, in PEM. */
+  readonly caller?: { readonly certificate: string; readonly key: string };
+}
+
+export const tlsOptionsFor = ({
+  names,
+  authorities,
+  isTrusted,
+  caller,
+}: Trust): ConnectionOptions => ({
+  // The context is shared because parsing certificates costs more than the rest of a connection.
+  secureContext: createSecureContext(
+    clientTlsOptions({ ca: authorities, cert: caller?.certificate, key: caller?.key }),
+  ),
+  servername: names.map(serverNameOf).find((name) => name !== '') ?? '',
+  rejectUnauthorized: !isTrusted,
+  checkServerIdentity: (_host, certificate) => {
+    const problems = names.map((name) => misnamed(name, certificate));
+    return problems.includes(undefined) ? undefined : problems[0];
+  },
+});
+
+const maxHandshakesPerIteration = 4;
+
+/** Subclassing is how Node.js lets an agent control when connections are opened. */
+export class WebhookAgent extends Agent {
+  /** The pending connections of each user. The first user is next. */
+  readonly #waiting = new Map<string, (() => void)[]>();
+  /** The handshakes started in this event-loop iteration. */
+  #begun = 0;
+
+  constructor(tls: ConnectionOptions) {
+    super({ ...tls, keepAlive: true, ALPNProtocols: ['http/1.1'] });
+  }
+
+  override createConnection(
+    options: RequestOptions & { readonly whom?: string },
+    made: (error: Error | null, socket?: Duplex) => void,
+  ): undefined {
+    const begin = (): void => {
+      const socket = super.createConnection(options);
+      if (socket) made(null, socket);
+    };
+    if (this.#waiting.size === 0 && this.#begun === 0) setImmediate(this.#nextTurn);
+    const { whom = '' } = options;
+    const queue = this.#waiting.get(whom);
+    if (queue === undefined) this.#waiting.set(whom, [begin]);
+    else queue.push(begin);
+    this.#beginSome();
+    return undefined;
+  }
+
+  readonly #nextTurn = (): void => {
+    this.#begun = 0;
+    this.#beginSome();
+    if (this.#begun > 0) setImmediate(this.#nextTurn);
+  };
+
+  #beginSome(): void {
+    while (this.#begun < maxHandshakesPerIteration) {
+      const begin = this.#takeNext();
+      if (begin === undefined) return;
+      this.#begun++;
+      begin();
+    }
+  }
+
+  #takeNext(): (() => void) | undefined {
+    const [next] = this.#waiting;
+    if (next === undefined) return undefined;
+    const [whom, queue] = next;
+    const begin = queue.shift();
+    this.#waiting.delete(whom);
+    if (queue.length > 0) this.#waiting.set(whom, queue);
+    return begin;
+  }
+}

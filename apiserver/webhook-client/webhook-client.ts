@@ -1,0 +1,321 @@
+// Posts JSON to webhooks over persistent TLS connections. Each call has a timeout and a response
+// size limit, and each webhook has limits on concurrent calls and large responses, so a faulty
+// webhook delays only the requests that depend on it.
+import { once } from 'node:events';
+import { request as httpsRequest } from 'node:https';
+import { pipeline, type Readable } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { createGunzip } from 'node:zlib';
+import type { RequestHeaders } from '../kubeconfig/connection.js';
+import type { Json } from '../apimachinery/kube-object.js';
+import { noteLongAnswer } from '../apimachinery/json/large-value-marker.js';
+import { answerBytesMax, checkBytes } from './response-limits.js';
+import { Http2Fallback, type WebhookRequest } from './http2-fallback.js';
+import { Lane } from './concurrency-limiter.js';
+import { readAnswer, type WebhookResponse } from './response.js';
+import { tlsOptionsFor, WebhookAgent, type Trust } from './webhook-agent.js';
+import { goWords, maxHeaderBytes } from './webhook-error.js';
+import { withEnds } from './any-signal.js';
+
+export interface WebhookPlace extends Trust {
+  /** The URL for the request line and for error messages. */
+  readonly url: string;
+  /** The address to connect to. For a Service, it is one of the endpoints. */
+  readonly address: { readonly host: string; readonly port: number };
+  /** Additional request headers. */
+  readonly headers?: RequestHeaders;
+  /** How many more JSON values the response may have than the request. */
+  readonly valuesBeside?: number;
+}
+
+/** Longer responses are parsed one per event-loop iteration. */
+const maxImmediateBytes = 64 * 1024;
+const maxCalls = 64;
+/** Additional calls, one for each user who has none in flight, when a webhook is stuck. */
+const maxOverflowCalls = 192;
+const largeResponseBytes = 256 * 1024;
+const maxLargeResponses = 4;
+const maxWebhooks = 256;
+/** client-go's limit for responses with Retry-After. */
+const maxRetries = 10;
+
+/**
+ * A call is queued for at most this share of its timeout and is then sent regardless of the limit.
+ * Otherwise a user could bypass a webhook with `failurePolicy: Ignore` by keeping it busy.
+ */
+const maxQueueShare = 1 / 2;
+/** An estimate of the memory that a queued call retains for each byte of its body. */
+const retainedPerByte = 6;
+
+/** The connections and limiters of one webhook. */
+interface Pool {
+  readonly address: WebhookPlace['address'];
+  readonly agent: WebhookAgent;
+  readonly http2: Http2Fallback;
+  readonly calls: Lane;
+  readonly largeResponses: Lane;
+}
+
+interface CallContext extends WebhookRequest {
+  readonly pool: Pool;
+  readonly deadline: Deadline;
+  readonly user: string;
+}
+
+export class WebhookClient {
+  /** Keyed by address and TLS settings, with the most recently used pool last. */
+  readonly #pools = new Map<string, Pool>();
+  readonly #yieldFor: (bytes: number) => Promise<void>;
+  readonly #maxPools: number;
+
+  /** Pools beyond `maxPools` are kept only while they have calls in flight. */
+  constructor(yieldFor: (bytes: number) => Promise<void>, maxPools = maxWebhooks) {
+    this.#yieldFor = yieldFor;
+    this.#maxPools = maxPools;
+  }
+
+  /**
+   * Returns the parsed response. Rejects with an Error worded as in Go, with the signal's reason,
+   * or with an error that `isTurnedAway` recognizes. `timeoutMs` excludes the time in the queue.
+   * Queued calls are served round-robin by `user`.
+   */
+  async call(
+    place: WebhookPlace,
+    json: string,
+    timeoutMs: number,
+    signal: AbortSignal,
+    user = '',
+  ): Promise<Json> {
+    const url = new URL(place.url);
+    const pool = this.#poolFor(place);
+    const bytes = Buffer.byteLength(json);
+    const headers = {
+      Accept: 'application/json, */*',
+      'Content-Type': 'application/json',
+      'Content-Length': bytes,
+      'User-Agent': 'kube-apiserver-admission',
+      ...place.headers,
+    };
+    const wait = { bytes: bytes * retainedPerByte, patienceMs: timeoutMs * maxQueueShare };
+    await withEnds([signal], (ended) => pool.calls.enter(ended, user, wait));
+    const deadline = new Deadline(timeoutMs);
+    const [response, body] = await withEnds([deadline.signal, signal], (ended) =>
+      exchange({
+        authority: url.host,
+        path: `${url.pathname}${url.search}`,
+        headers,
+        body: Buffer.from(json),
+        signal: ended,
+        pool,
+        deadline,
+        user,
+      }),
+    )
+      .finally(() => {
+        deadline.cancel();
+        pool.calls.leave(user);
+      })
+      .catch((error: unknown) => {
+        throw describeFailure(error, place, deadline);
+      });
+    if (body.length <= maxImmediateBytes)
+      return readAnswer(response, body, json, place.valuesBeside);
+    await this.#yieldFor(body.length);
+    const parsed = readAnswer(response, body, json, place.valuesBeside);
+    noteLongAnswer(parsed);
+    return parsed;
+  }
+
+  close(): void {
+    for (const pool of this.#pools.values()) closePool(pool);
+    this.#pools.clear();
+  }
+
+  #poolFor(place: WebhookPlace): Pool {
+    const { address, names, authorities, isTrusted, caller } = place;
+    const id = JSON.stringify([address, names, authorities, isTrusted, caller?.certificate]);
+    const pool = this.#pools.get(id) ?? createPool(place);
+    this.#pools.delete(id);
+    this.#evictIdlePools();
+    this.#pools.set(id, pool);
+    return pool;
+  }
+
+  #evictIdlePools(): void {
+    for (const [id, pool] of this.#pools) {
+      if (this.#pools.size < this.#maxPools) return;
+      if (!pool.calls.isEmpty) continue;
+      closePool(pool);
+      this.#pools.delete(id);
+    }
+  }
+}
+
+function createPool(place: WebhookPlace): Pool {
+  const tls = tlsOptionsFor(place);
+  return {
+    address: place.address,
+    agent: new WebhookAgent(tls),
+    http2: new Http2Fallback({ ...tls, ...place.address }),
+    calls: new Lane(maxCalls, maxOverflowCalls),
+    largeResponses: new Lane(maxLargeResponses),
+  };
+}
+
+function closePool({ agent, http2 }: Pool): void {
+  agent.destroy();
+  http2.close();
+}
+
+/** The response headers arrived, but reading the body failed. */
+class BodyError extends Error {}
+
+function describeFailure(error: unknown, place: WebhookPlace, deadline: Deadline): Error {
+  const isBodyError = error instanceof BodyError;
+  const cause = isBodyError ? error.cause : error;
+  const reason = deadline.signal.aborted
+    ? 'context deadline exceeded'
+    : goWords(cause, `${place.address.host}:${place.address.port}`);
+  const operation = isBodyError
+    ? 'unexpected error when reading response body. Please retry. Original error'
+    : `Post ${JSON.stringify(place.url)}`;
+  return new Error(`${operation}: ${reason}`, { cause });
+}
+
+/** The timeout starts when the call gets a connection, since earlier delays are this server's. */
+class Deadline {
+  readonly #expired = new AbortController();
+  readonly #ms: number;
+  #timer: AbortSignal | undefined;
+
+  constructor(ms: number) {
+    this.#ms = ms;
+  }
+
+  get signal(): AbortSignal {
+    return this.#expired.signal;
+  }
+
+  /** Only the first call has an effect. */
+  start(): void {
+    if (this.#timer !== undefined) return;
+    this.#timer = AbortSignal.timeout(this.#ms);
+    this.#timer.addEventListener('abort', this.#expire, { once: true });
+  }
+
+  cancel(): void {
+    this.#timer?.removeEventListener('abort', this.#expire);
+  }
+
+  readonly #expire = (): void => {
+    this.#expired.abort(this.#timer?.reason);
+  };
+}
+
+async function exchange(call: CallContext): Promise<[WebhookResponse, Buffer]> {
+  for (let retries = 0; ; retries++) {
+    const response = await post(call);
+    const body = await readBody(response, call);
+    const delayMs = retryDelayMs(response);
+    if (delayMs === undefined || retries === maxRetries) return [response, body];
+    await once(AbortSignal.timeout(delayMs), 'abort', { signal: call.signal });
+  }
+}
+
+/** Like client-go, it retries a 429 or 5xx response whose Retry-After is a number of seconds. */
+function retryDelayMs({ statusCode, headers }: WebhookResponse): number | undefined {
+  if (statusCode !== 429 && statusCode < 500) return undefined;
+  const seconds = headers['retry-after'] ?? '';
+  return /^\d{1,6}$/.test(seconds) ? Number(seconds) * 1000 : undefined;
+}
+
+async function post(call: CallContext): Promise<WebhookResponse> {
+  const { http2 } = call.pool;
+  if (!http2.isConnected) return postHttp1(call);
+  call.deadline.start();
+  return (await http2.post(call)) ?? postHttp1(call);
+}
+
+/** Falls back to HTTP/2 if the server does not speak HTTP/1.1. */
+const postHttp1 = (call: CallContext): Promise<WebhookResponse> =>
+  new Promise((resolve, reject) => {
+    const { pool, authority, path, headers, signal } = call;
+    const options = {
+      method: 'POST',
+      ...pool.address,
+      path,
+      headers: { Host: authority, ...headers },
+      maxHeaderSize: maxHeaderBytes,
+      signal,
+      agent: pool.agent,
+      // The agent opens connections round-robin by this key.
+      whom: call.user,
+    };
+    let hasResponse = false;
+    const request = httpsRequest(options, (body) => {
+      hasResponse = true;
+      resolve({ statusCode: body.statusCode ?? 0, headers: body.headers, body });
+    });
+    request.once('socket', () => {
+      call.deadline.start();
+    });
+    // Node.js reports a 101 response through this event only.
+    request.once('upgrade', (_response, socket) => {
+      socket.destroy();
+      reject(new Error('the webhook has switched to another protocol'));
+    });
+    request.on('error', (error: NodeJS.ErrnoException) => {
+      // From then on, the body reports errors.
+      if (hasResponse) return;
+      // The webhook closed an idle connection just as it was reused, so it never read the request.
+      if (request.reusedSocket && error.code === 'ECONNRESET') resolve(postHttp1(call));
+      // Safe because an HTTPS request has a TLS socket.
+      else if (mayRequireHttp2(error, request.socket as TLSSocket | null))
+        resolve(postHttp2(call, error));
+      else reject(error);
+    });
+    request.end(call.body);
+  });
+
+/** Such a server rejects the ALPN offer, or ignores it and then cannot parse the request. */
+const mayRequireHttp2 = (error: NodeJS.ErrnoException, socket: TLSSocket | null): boolean =>
+  error.message.includes('no application protocol') ||
+  (socket?.alpnProtocol === false && /^(HPE_|ECONNRESET|EPIPE)/.test(error.code ?? ''));
+
+async function postHttp2(call: CallContext, http1Error: Error): Promise<WebhookResponse> {
+  const response = await call.pool.http2.post(call);
+  if (response === undefined) throw http1Error;
+  return response;
+}
+
+/** The size limit applies after decompression. */
+async function readBody(response: WebhookResponse, call: CallContext): Promise<Buffer> {
+  const { largeResponses } = call.pool;
+  const maxBytes = answerBytesMax(call.body.length);
+  const chunks: Buffer[] = [];
+  let size = 0;
+  let isLarge = false;
+  try {
+    // Safe because the stream has no text encoding.
+    for await (const chunk of decompress(response) as AsyncIterable<Buffer>) {
+      size += chunk.length;
+      checkBytes(size, maxBytes);
+      if (size > largeResponseBytes && !isLarge) {
+        await largeResponses.enter(call.signal);
+        isLarge = true;
+      }
+      chunks.push(chunk);
+    }
+  } catch (error) {
+    throw new BodyError('', { cause: error });
+  } finally {
+    if (isLarge) largeResponses.leave();
+  }
+  return Buffer.concat(chunks);
+}
+
+/** The pipeline passes every error on to the stream that it returns. */
+const decompress = ({ headers, body }: WebhookResponse): Readable =>
+  headers['content-encoding']?.toLowerCase() === 'gzip'
+    ? pipeline(body, createGunzip(), () => undefined)
+    : body;

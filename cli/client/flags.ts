@@ -1,0 +1,198 @@
+// Flags of the commands that talk to a server. Names and shorthands are kubectl's.
+import { parseArguments, type FlagTable, type Parsed } from '../../apiserver/flags/parser/parse.js';
+import { boolean, integerIn, nonEmpty, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
+
+/** Parses one of `modes`. As in kubectl, `true` and `false` each stand for one of them. */
+const modeOrBoolean =
+  <const Mode extends string>(modes: readonly Mode[], ifTrue: Mode, ifFalse: Mode) =>
+  (value: string): Mode => {
+    if (value === 'true') return ifTrue;
+    return value === 'false' ? ifFalse : oneOf(...modes)(value);
+  };
+
+const clientFlags = {
+  kubeconfig: {
+    value: 'FILE',
+    fallback: undefined,
+    help: 'server and credentials; unset: $KUBECONFIG, ./frontdesk-data/kubeconfig, ~/.kube/config',
+    parse: nonEmpty,
+  },
+  namespace: {
+    letter: 'n',
+    value: 'NAME',
+    fallback: undefined,
+    help: 'namespace of the objects; unset: that of the kubeconfig, else default',
+    parse: (value: string) => (value === '' ? undefined : value),
+  },
+  'all-namespaces': {
+    letter: 'A',
+    value: '',
+    fallback: 'false',
+    help: 'objects of every namespace',
+    parse: boolean,
+  },
+  selector: {
+    letter: 'l',
+    value: 'LABELS',
+    fallback: undefined,
+    help: 'label selector',
+    parse: nonEmpty,
+  },
+  output: {
+    letter: 'o',
+    value: 'FORM',
+    fallback: undefined,
+    help: 'table (the default), wide, yaml, json or name',
+    parse: oneOf('table', 'wide', 'yaml', 'json', 'name'),
+  },
+  filename: {
+    letter: 'f',
+    value: 'FILE|DIR|-',
+    fallback: undefined,
+    help: 'manifest file, directory or URL, or - for standard input; may be repeated or comma-separated',
+    isRepeated: true,
+    parse: nonEmpty,
+  },
+  recursive: {
+    letter: 'R',
+    value: '',
+    fallback: 'false',
+    help: 'also read the subdirectories of a directory given with -f',
+    parse: boolean,
+  },
+  'dry-run': {
+    value: 'MODE',
+    fallback: 'none',
+    help: 'none, client (send no write requests) or server (run every check, but store nothing)',
+    parse: modeOrBoolean(['none', 'client', 'server'], 'client', 'none'),
+  },
+  cascade: {
+    value: 'MODE',
+    fallback: 'background',
+    help: 'how to delete dependents, such as the Pods of a Job: background, foreground or orphan',
+    parse: modeOrBoolean(['background', 'foreground', 'orphan'], 'background', 'orphan'),
+  },
+  'ignore-not-found': {
+    value: '',
+    fallback: 'false',
+    help: 'treat an object that does not exist as deleted',
+    parse: boolean,
+  },
+  'server-side': {
+    value: '',
+    fallback: undefined,
+    help: 'use server-side apply; unset: only with --field-manager or --force-conflicts',
+    parse: boolean,
+  },
+  'force-conflicts': {
+    value: '',
+    fallback: undefined,
+    help: 'in a server-side apply, take over fields that another manager owns',
+    parse: boolean,
+  },
+  'field-manager': {
+    value: 'NAME',
+    fallback: undefined,
+    help: 'name of the manager that owns the applied fields; unset: frontdesk',
+    parse: nonEmpty,
+  },
+  validate: {
+    value: 'MODE',
+    fallback: 'strict',
+    help: 'how to treat unknown fields: strict, warn or ignore',
+    parse: modeOrBoolean(['strict', 'warn', 'ignore'], 'strict', 'ignore'),
+  },
+  watch: {
+    letter: 'w',
+    value: '',
+    fallback: 'false',
+    help: 'after listing, watch for changes',
+    parse: boolean,
+  },
+  history: {
+    value: 'KEY',
+    fallback: undefined,
+    help: "a key's revisions that are not compacted",
+    parse: nonEmpty,
+  },
+  'keys-only': { value: '', fallback: 'false', help: 'no values', parse: boolean },
+  'show-managed-fields': {
+    value: '',
+    fallback: 'false',
+    help: 'include metadata.managedFields',
+    parse: boolean,
+  },
+  limit: {
+    value: 'COUNT',
+    fallback: '1000',
+    help: 'maximum number of keys, or of the most recent changes',
+    parse: integerIn(1, 10_000),
+  },
+  reverse: { value: '', fallback: 'false', help: 'the oldest change first', parse: boolean },
+};
+
+type FlagName = keyof typeof clientFlags;
+
+const manifestFlags = ['kubeconfig', 'namespace', 'filename', 'recursive', 'dry-run'] as const;
+
+const readFlags = [
+  'kubeconfig',
+  'namespace',
+  'all-namespaces',
+  'selector',
+  'output',
+  'show-managed-fields',
+] as const;
+
+const flagsOfCommands = {
+  apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
+  get: [...readFlags, 'watch'],
+  watch: readFlags,
+  delete: [...manifestFlags, 'cascade', 'ignore-not-found'],
+  inspect: [
+    'kubeconfig',
+    'watch',
+    'history',
+    'limit',
+    'output',
+    'keys-only',
+    'show-managed-fields',
+  ],
+  at: ['kubeconfig'],
+  log: ['kubeconfig', 'namespace', 'limit', 'reverse'],
+  blame: ['kubeconfig', 'namespace'],
+} as const satisfies Readonly<Record<string, readonly FlagName[]>>;
+
+export type ClientCommand = keyof typeof flagsOfCommands;
+export type ClientArguments = Parsed<typeof clientFlags>;
+
+/** Store keys are not API objects, so the server has no table for them. */
+const outputOfKeys = {
+  ...clientFlags.output,
+  help: 'yaml or json; unset: two lines per key',
+  parse: oneOf('yaml', 'json'),
+};
+
+export function flagsOf(command: ClientCommand): FlagTable {
+  const flags = flagsOfCommands[command].map((name) => [name, clientFlags[name]] as const);
+  const own = command === 'inspect' ? { output: outputOfKeys } : {};
+  return { ...Object.fromEntries(flags), ...own };
+}
+
+/** Splits combined shorthands that start with a switch: `-Rf` becomes `-R -f`. */
+function splitShorthands(argv: readonly string[]): string[] {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  return argv.flatMap((word, index) =>
+    index < end && /^-[RAw][RAwfnlo]/.test(word)
+      ? [word.slice(0, 2), ...splitShorthands([`-${word.slice(2)}`])]
+      : [word],
+  );
+}
+
+/** Flags that the command does not accept are undefined in the result. */
+export const parseClientArguments = (
+  command: ClientCommand,
+  argv: readonly string[],
+): ClientArguments =>
+  // Safe because the command's flags are a subset of the table, and every value may be undefined.
+  parseArguments(flagsOf(command), splitShorthands(argv)) as ClientArguments;

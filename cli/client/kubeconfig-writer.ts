@@ -1,0 +1,16 @@
+import { toJson } from '../../apiserver/apimachinery/json/json.js';
+import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
+import type { ClientConfig } from './kubeconfig-loader.js';
+
+/** Returns a kubeconfig with one cluster, one user and one context, all called `name`. */
+export function kubeconfigText({ cluster, user, namespace }: ClientConfig, name: string): string {
+  const config = {
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': name,
+    contexts: [{ name, context: { cluster: name, user: name, namespace } }],
+    clusters: [{ name, cluster }],
+    users: [{ name, user }],
+  };
+  return stringifyYaml(toJson(config));
+}

@@ -1,0 +1,85 @@
+// The requests that `frontdesk apply` sends for one object.
+import { ServerError, type ApiClient } from './api-client.js';
+import { parseOwnJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+
+export interface WriteOptions {
+  readonly fieldManager: string;
+  readonly fieldValidation: string;
+  readonly dryRun: 'none' | 'client' | 'server';
+}
+
+const patchContentTypes = {
+  json: 'application/json-patch+json',
+  merge: 'application/merge-patch+json',
+  strategic: 'application/strategic-merge-patch+json',
+  apply: 'application/apply-patch+yaml',
+};
+
+// Safe because the server responds to these requests with the object.
+const parseObject = (body: string): KubeObject => parseOwnJson(body) as KubeObject;
+
+/** In a client dry run, the write methods send nothing and resolve to undefined. */
+export class ObjectEndpoint {
+  readonly options: WriteOptions;
+  readonly #client: ApiClient;
+  readonly #path: string;
+  readonly #warnings = new Set<string>();
+
+  constructor(client: ApiClient, path: string, options: WriteOptions) {
+    this.#client = client;
+    this.#path = path;
+    this.options = options;
+  }
+
+  /** Resolves to undefined if the object does not exist. */
+  async get(): Promise<KubeObject | undefined> {
+    try {
+      return parseObject((await this.#client.send({ path: this.#path })).body);
+    } catch (error) {
+      if (error instanceof ServerError && error.code === 404) return undefined;
+      throw error;
+    }
+  }
+
+  create(object: Json): Promise<KubeObject | undefined> {
+    const collection = this.#path.slice(0, this.#path.lastIndexOf('/'));
+    return this.#write('POST', collection, 'application/json', object);
+  }
+
+  patch(
+    type: keyof typeof patchContentTypes,
+    patch: Json,
+    { force = false } = {},
+  ): Promise<KubeObject | undefined> {
+    return this.#write('PATCH', this.#path, patchContentTypes[type], patch, force);
+  }
+
+  /** Prints a warning, once per object. */
+  warn(text: string): void {
+    if (!this.#warnings.has(text)) process.stderr.write(`Warning: ${text}\n`);
+    this.#warnings.add(text);
+  }
+
+  async #write(
+    method: string,
+    path: string,
+    contentType: string,
+    content: Json,
+    force = false,
+  ): Promise<KubeObject | undefined> {
+    const { fieldManager, fieldValidation, dryRun } = this.options;
+    if (dryRun === 'client') return undefined;
+    const query = new URLSearchParams({ fieldManager, fieldValidation });
+    if (dryRun === 'server') query.set('dryRun', 'All');
+    if (force) query.set('force', 'true');
+    const { body, warnings } = await this.#client.send({
+      method,
+      path: `${path}?${query.toString()}`,
+      contentType,
+      body: stringifyJson(content),
+    });
+    for (const warning of warnings) this.warn(warning);
+    return parseObject(body);
+  }
+}

@@ -1,0 +1,162 @@
+// Maps resource names and kinds to API resources through discovery, and builds their URL paths.
+import { ServerError, type ApiClient } from './api-client.js';
+import { UsageError } from '../../apiserver/flags/config.js';
+import { didYouMean } from '../../apiserver/flags/parser/suggest.js';
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+
+export interface ServedResource {
+  readonly groupVersion: string;
+  readonly plural: string;
+  readonly singular: string;
+  readonly kind: string;
+  readonly shortNames: readonly string[];
+  readonly namespaced: boolean;
+}
+
+interface ResourceList {
+  readonly groupVersion: string;
+  readonly resources: readonly {
+    readonly name: string;
+    readonly singularName: string;
+    readonly kind: string;
+    readonly namespaced: boolean;
+    readonly shortNames?: readonly string[];
+  }[];
+}
+
+interface GroupList {
+  readonly groups: readonly { readonly preferredVersion: { readonly groupVersion: string } }[];
+}
+
+export class ResourceNames {
+  readonly #client: ApiClient;
+  readonly #lists = new Map<string, Promise<readonly ServedResource[]>>();
+
+  constructor(client: ApiClient) {
+    this.#client = client;
+  }
+
+  /** Resolves `pods`, `po`, `Pod` or `deployments.apps`. The core group is searched first. */
+  async ofWord(word: string): Promise<ServedResource> {
+    if (word.includes(',')) throw new UsageError(`one resource type at a time, not ${word}`);
+    const [name = '', ...groupParts] = word.toLowerCase().split('.');
+    const group = groupParts.join('.');
+    for (const groupVersion of await this.#preferredVersions()) {
+      if (group !== '' && groupVersion.split('/')[0] !== group) continue;
+      const found = (await this.#list(groupVersion)).find((resource) => isNamed(resource, name));
+      if (found !== undefined) return found;
+    }
+    const known = (await Promise.all(this.#lists.values())).flat().map(({ plural }) => plural);
+    const advice = didYouMean(name, known);
+    throw new UsageError(`the server has no resource type ${JSON.stringify(word)}${advice}`);
+  }
+
+  async ofKind(apiVersion: string, kind: string): Promise<ServedResource> {
+    const list = await this.#list(apiVersion).catch((error: unknown) => {
+      if (error instanceof ServerError && error.code === 404) return undefined;
+      throw error;
+    });
+    if (list === undefined)
+      throw new UsageError(`${kind}: the server has no version ${apiVersion}`);
+    const found = list.find((resource) => resource.kind === kind);
+    if (found !== undefined) return found;
+    const advice = didYouMean(
+      kind,
+      list.map((resource) => resource.kind),
+    );
+    throw new UsageError(`no kind ${kind} in version ${apiVersion}${advice}`);
+  }
+
+  /** Drops the cached discovery document of a group version, so that new CRDs are found. */
+  invalidate(apiVersion: string): void {
+    this.#lists.delete(apiVersion);
+  }
+
+  async #preferredVersions(): Promise<string[]> {
+    // Safe because the discovery API defines this shape.
+    const { groups } = (await this.#client.json({ path: '/apis' })) as GroupList;
+    return ['v1', ...groups.map((group) => group.preferredVersion.groupVersion)];
+  }
+
+  #list(groupVersion: string): Promise<readonly ServedResource[]> {
+    let list = this.#lists.get(groupVersion);
+    if (list === undefined) {
+      list = this.#load(groupVersion);
+      this.#lists.set(groupVersion, list);
+    }
+    return list;
+  }
+
+  async #load(groupVersion: string): Promise<readonly ServedResource[]> {
+    // Safe because the discovery API defines this shape.
+    const document = (await this.#client.json({ path: rootOf(groupVersion) })) as ResourceList;
+    return document.resources
+      .filter(({ name }) => !name.includes('/'))
+      .map(({ name, singularName, kind, namespaced, shortNames = [] }) => ({
+        groupVersion,
+        plural: name,
+        singular: singularName === '' ? kind.toLowerCase() : singularName,
+        kind,
+        shortNames,
+        namespaced,
+      }));
+  }
+}
+
+const isNamed = (resource: ServedResource, name: string): boolean =>
+  resource.plural === name ||
+  resource.singular === name ||
+  resource.kind.toLowerCase() === name ||
+  resource.shortNames.includes(name);
+
+const rootOf = (groupVersion: string): string =>
+  groupVersion.includes('/') ? `/apis/${groupVersion}` : `/api/${groupVersion}`;
+
+/**
+ * Rejects a name that would address something other than one object. A DELETE with an empty name,
+ * for example, would delete the whole collection.
+ */
+export function checkName(
+  name: string,
+  what: 'resource name' | 'namespace' = 'resource name',
+): void {
+  if (name === '') throw new UsageError(`${what} may not be empty`);
+  const invalid = `invalid ${what} ${JSON.stringify(name)}`;
+  if (name === '.' || name === '..') throw new UsageError(`${invalid}: may not be '${name}'`);
+  const character = /[/%]/.exec(name)?.[0];
+  if (character !== undefined) throw new UsageError(`${invalid}: may not contain '${character}'`);
+}
+
+/** Splits a `RESOURCE/NAME` argument and checks the name. */
+export function splitResourceAndName(argument: string): [resource: string, name: string] {
+  const [resource = '', name, ...rest] = argument.split('/');
+  if (resource === '' || name === undefined || rest.length > 0)
+    throw new UsageError(`expected RESOURCE/NAME, not ${JSON.stringify(argument)}`);
+  checkName(name);
+  return [resource, name];
+}
+
+/** Returns the URL path of a collection or an object. An undefined namespace means all of them. */
+export function pathOf(
+  resource: ServedResource,
+  namespace: string | undefined,
+  name?: string,
+): string {
+  let path = rootOf(resource.groupVersion);
+  if (resource.namespaced && namespace !== undefined) {
+    checkName(namespace, 'namespace');
+    path += `/namespaces/${encodeURIComponent(namespace)}`;
+  }
+  if (name === undefined) return `${path}/${resource.plural}`;
+  checkName(name);
+  return `${path}/${resource.plural}/${encodeURIComponent(name)}`;
+}
+
+/** Formats a name as kubectl prints it: `deployment.apps/web`. */
+export function shownName(
+  resource: Pick<ServedResource, 'groupVersion' | 'singular'>,
+  name: string,
+): string {
+  const { group } = parseApiVersion(resource.groupVersion);
+  return `${resource.singular}${group === '' ? '' : `.${group}`}/${name}`;
+}

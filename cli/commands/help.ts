@@ -1,0 +1,83 @@
+// frontdesk help: first what people do, then the commands; `help COMMAND` shows one command with its flags in groups.
+import { didYouMean } from '../../apiserver/flags/parser/suggest.js';
+import { describeFlags, describeGroups } from '../../apiserver/flags/parser/help.js';
+import { commands, type Command } from '../command-table.js';
+
+/** What five readers of six come for. */
+const deeds: readonly (readonly [string, string])[] = [
+  ['frontdesk', 'start a server; its data is kept in ./frontdesk-data'],
+  [
+    'frontdesk serve --in-memory --secure-port=0',
+    'a server for a test: any free port, nothing kept',
+  ],
+  ['frontdesk apply -f FILE', 'create or change objects (kubectl works as well)'],
+  ['frontdesk get pods -A', 'show objects; -w follows them'],
+  ['frontdesk inspect --watch', 'see what each command changes in the store'],
+];
+
+/** Longer lines are hard to read, and a pipe has no width. */
+const widthMax = 100;
+
+function widthHere(): number {
+  const { isTTY, columns: columnsOfTerminal } = process.stdout;
+  return isTTY ? Math.min(columnsOfTerminal, widthMax) : widthMax;
+}
+
+/** The exit code. */
+export async function help(name: string | undefined): Promise<number> {
+  const command = name === undefined ? undefined : commandOf(name);
+  if (name !== undefined && command === undefined) {
+    process.stderr.write(`frontdesk: ${unknownCommand(name)}\n`);
+    return 2;
+  }
+  process.stdout.write(
+    command === undefined ? overview() : await describeCommand(name ?? '', command, widthHere()),
+  );
+  return 0;
+}
+
+export const commandOf = (name: string): Command | undefined =>
+  Object.hasOwn(commands, name) ? commands[name] : undefined;
+
+export const unknownCommand = (name: string): string =>
+  `unknown command ${JSON.stringify(name)}${didYouMean(name, Object.keys(commands)) || '; see frontdesk help'}`;
+
+function overview(): string {
+  const names = Object.entries(commands).map(([name, { does }]) => [name, does] as const);
+  return [
+    'frontdesk: a Kubernetes API server with its store built in',
+    columns(deeds),
+    '\nCommands:',
+    columns(names),
+    "\nfrontdesk help COMMAND shows a command's flags.\n",
+  ].join('\n');
+}
+
+/** What `frontdesk help NAME` says. */
+export async function describeCommand(
+  name: string,
+  command: Command,
+  width = widthMax,
+): Promise<string> {
+  const { usage, does, variables } = command;
+  const head = `frontdesk ${name}${usage === '' ? '' : ` ${usage}`}\n  ${does}\n`;
+  const flags = await describeFlagsOf(name, command, width);
+  const environment =
+    variables === undefined
+      ? ''
+      : `\nEach flag may also be set in the environment: --data-dir as ${variables}_DATA_DIR.\n`;
+  return flags === '' ? head : `${head}\n${flags}\n${environment}`;
+}
+
+async function describeFlagsOf(name: string, command: Command, width: number): Promise<string> {
+  if (command.verbs === undefined) return describeGroups(await command.flags(), width);
+  return Object.entries(await command.verbs())
+    .filter(([, table]) => Object.keys(table).length > 0)
+    .map(([verb, table]) => `${name} ${verb}:\n${describeFlags(table, width)}`)
+    .join('\n\n');
+}
+
+function columns(rows: readonly (readonly [string, string])[]): string {
+  const width = Math.max(...rows.map(([left]) => left.length)) + 3;
+  return rows.map(([left, right]) => `  ${left.padEnd(width)}${right}`).join('\n');
+}

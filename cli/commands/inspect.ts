@@ -1,0 +1,89 @@
+// `frontdesk inspect` shows the store's keys and values, like `etcdctl get /registry --prefix`.
+// --watch is in inspect-watch.ts.
+import { ApiClient } from '../client/api-client.js';
+import { parseClientArguments, type ClientArguments } from '../client/flags.js';
+import { followChanges } from './inspect-watch.js';
+import { describeKey, documentOf, endpoint, shownPart, type ShownKey } from './inspect-format.js';
+import { printable } from '../output/sanitize.js';
+import { summaryText } from '../output/summary-text.js';
+import type { KeySummary } from '../../apiserver/storage/key-summary.js';
+import { UsageError } from '../../apiserver/flags/config.js';
+
+type Flags = ClientArguments['flags'];
+
+export async function inspect(argv: readonly string[]): Promise<number> {
+  const { flags, words } = parseClientArguments('inspect', argv);
+  if (words.length > 1) throw new UsageError('inspect takes one prefix');
+  const client = await ApiClient.open(flags.kubeconfig);
+  const [prefix = '/registry/'] = words;
+  if (flags.history !== undefined) await showHistory(client, flags.history, flags);
+  else if (flags.watch === true) await followChanges(client, prefix, flags);
+  else if (process.stdout.isTTY && !selectsKeys(argv, words)) await showSummary(client);
+  else await showKeys(client, prefix, flags);
+  client.close();
+  return 0;
+}
+
+/** Every argument but `--kubeconfig` asks for individual keys. */
+const selectsKeys = (argv: readonly string[], words: readonly string[]): boolean =>
+  words.length > 0 || argv.some((it) => it.startsWith('-') && !it.startsWith('--kubeconfig'));
+
+async function showSummary(client: ApiClient): Promise<void> {
+  // Safe because this is the response of our own endpoint.
+  const summary = (await client.json({ path: `${endpoint}?summary=1` })) as KeySummary;
+  process.stdout.write(
+    `${summaryText(summary)}\nShow keys and values with: frontdesk inspect PREFIX\n`,
+  );
+}
+
+async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
+  const query = new URLSearchParams({ prefix, limit: String(flags.limit ?? '') });
+  const answer = await client.json({ path: `${endpoint}?${query.toString()}` });
+  // as: our own endpoint's answer
+  const { revision, count, keys } = answer as {
+    revision: number;
+    count: number;
+    keys: readonly ShownKey[];
+  };
+  const shown = keys.map((key) => shownPart(key, flags));
+  if (flags.output !== undefined) {
+    process.stdout.write(documentOf({ revision, count, keys: shown }, flags.output));
+    return;
+  }
+  const left = count > keys.length ? `, ${keys.length} shown` : '';
+  if (count === 0 && !prefix.startsWith('/'))
+    process.stderr.write(`frontdesk: keys begin with /registry/, such as /registry/${prefix}\n`);
+  process.stdout.write(`# revision ${revision}, ${count} ${count === 1 ? 'key' : 'keys'}${left}\n`);
+  for (const key of shown) process.stdout.write(describeKey(key));
+}
+
+async function showHistory(client: ApiClient, key: string, flags: Flags): Promise<void> {
+  const query = new URLSearchParams({ history: key });
+  const answer = await client.json({ path: `${endpoint}?${query.toString()}` });
+  // as: our own endpoint's answer
+  const { revision, compactRevision, events } = answer as {
+    revision: number;
+    compactRevision: number;
+    events: readonly { type: string; revision: number; kv?: ShownKey }[];
+  };
+  const shown = events.map(({ kv, ...event }) =>
+    kv === undefined ? event : { ...event, kv: shownPart(kv, flags) },
+  );
+  if (flags.output !== undefined) {
+    const document = { key, revision, compactRevision, events: shown };
+    process.stdout.write(documentOf(document, flags.output));
+    return;
+  }
+  const name = printable(key);
+  if (events.length === 0 && compactRevision === 0)
+    throw new Error(
+      `there was never a key ${name}; frontdesk inspect --keys-only lists those there are`,
+    );
+  process.stdout.write(`# ${name} at revision ${revision}; compacted up to ${compactRevision}\n`);
+  if (events.length === 0)
+    process.stdout.write(`no change since; frontdesk inspect ${name} shows what is there\n`);
+  for (const event of shown) {
+    const value = 'kv' in event ? describeKey(event.kv) : '';
+    process.stdout.write(`${event.type} at revision ${event.revision}\n${value}`);
+  }
+}

@@ -1,0 +1,32 @@
+// The flags of `frontdesk open`. They have their own file so that help does not load the server.
+import { boolean, nonEmpty } from '../../apiserver/flags/parser/value-parsers.js';
+import { flags } from '../../apiserver/flags/server-flags.js';
+
+export const openFlags = {
+  'encryption-provider-config': {
+    ...flags['encryption-provider-config'],
+    help: "The cluster's EncryptionConfiguration, to decrypt values that are encrypted at rest.",
+  },
+  kubeconfig: {
+    value: 'FILE',
+    fallback: undefined,
+    help: 'A new file for the kubeconfig, which is removed on exit. The default is a temporary file.',
+    parse: nonEmpty,
+  },
+  'secure-port': {
+    ...flags['secure-port'],
+    fallback: '0',
+    help: 'The port on 127.0.0.1. 0 selects a free port.',
+  },
+  'etcd-prefix': {
+    ...flags['etcd-prefix'],
+    fallback: undefined,
+    help: "The prefix of the cluster's keys. The default is to detect it.",
+  },
+  'skip-hash-check': {
+    value: '',
+    fallback: 'false',
+    help: 'Open a snapshot even if its SHA-256 does not match.',
+    parse: boolean,
+  },
+};

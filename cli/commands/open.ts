@@ -1,0 +1,114 @@
+// `frontdesk open PATH` serves an etcd snapshot or data directory as a read-only Kubernetes API.
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Log } from '../../apiserver/server/logger.js';
+import { startBackupServer } from '../../apiserver/server/time-travel/backup-server.js';
+import { KubeconfigFile } from '../../apiserver/server/certs/kubeconfig-file.js';
+import { must, parseArguments, UsageError } from '../../apiserver/flags/parser/parse.js';
+import { shellWord } from '../../apiserver/apimachinery/shell-quote.js';
+import { detectRoot } from '../../apiserver/storage/detect-layout.js';
+import { summarizeKeys } from '../../apiserver/storage/key-summary.js';
+import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
+import { openBackup } from '../../store/index.js';
+import { openFlags } from './open-flags.js';
+import { stopInTime, untilTold } from '../process/signals.js';
+import { logLine } from '../output/stderr-log.js';
+import { summaryText } from '../output/summary-text.js';
+
+export async function open(argv: readonly string[]): Promise<number> {
+  const { flags, words } = parseArguments(openFlags, argv);
+  const [path = '', extra] = words;
+  if (path === '' || extra !== undefined)
+    throw new UsageError('open takes one path: an etcd snapshot or data directory');
+  if (flags.kubeconfig !== undefined && existsSync(flags.kubeconfig))
+    throw new UsageError(`--kubeconfig must name a new file, but ${flags.kubeconfig} exists`);
+  const encryptionConfigFile = flags['encryption-provider-config'];
+  const progress = new Progress();
+  const store = await openBackup({
+    path,
+    skipHashCheck: must(flags, 'skip-hash-check'),
+    onProgress: (fraction) => {
+      progress.show(fraction);
+    },
+    onWarning: (message) => {
+      progress.clear();
+      warn(message);
+    },
+  }).finally(() => {
+    progress.end();
+  });
+  try {
+    const keyRoot = flags['etcd-prefix'] ?? (await detectRoot(store));
+    const summary = await summarizeKeys(store, keyRoot);
+    if (summary.prefixes.length === 0)
+      throw new Error(
+        `${path} has no Kubernetes objects under ${keyRoot}/; name another prefix with --etcd-prefix`,
+      );
+    const port = must(flags, 'secure-port');
+    const options = { port, keyRoot, encryptionConfigFile, log };
+    const server = await startBackupServer(store, options);
+    try {
+      const stopped = Promise.race([
+        untilTold({ parent: false, stdin: false }),
+        new Promise((onHangup) => process.once('SIGHUP', onHangup)),
+      ]);
+      const kubeconfig = writeKubeconfig(flags.kubeconfig, server.kubeconfig);
+      process.stdout.write(`${summaryText(summary)}\n`);
+      if (encryptionConfigFile === undefined && summary.prefixes.some((it) => it.encrypted > 0))
+        warn(
+          "some values are encrypted; to read them, pass the cluster's EncryptionConfiguration with --encryption-provider-config",
+        );
+      process.stdout.write(
+        `frontdesk is ready: ${server.url} (read-only; press Ctrl-C to stop)\n` +
+          `  export KUBECONFIG=${shellWord(kubeconfig)}\n`,
+      );
+      await stopped;
+    } finally {
+      await stopInTime(() => server.stop());
+    }
+  } finally {
+    await store.close();
+  }
+  return 0;
+}
+
+/** The client has already been told about a value that cannot be decoded. */
+const log: Log = (message, fields, error) => {
+  if (!(error instanceof UnreadableValue)) logLine(message, fields, error);
+};
+
+function warn(message: string): void {
+  process.stderr.write(`Warning: ${message}\n`);
+}
+
+/** Returns the path of the file, which is removed when the process exits. */
+function writeKubeconfig(path: string | undefined, text: string): string {
+  if (path === undefined) return new KubeconfigFile(() => text).path;
+  writeFileSync(path, text, { mode: 0o600, flag: 'wx' });
+  process.once('exit', () => {
+    rmSync(path, { force: true });
+  });
+  return resolve(path);
+}
+
+/** Shows a percentage on stderr once reading has taken half a second. */
+class Progress {
+  #nextMs = performance.now() + 500;
+
+  show(fraction: number): void {
+    const nowMs = performance.now();
+    if (nowMs < this.#nextMs) return;
+    const { isTTY } = process.stderr;
+    this.#nextMs = nowMs + (isTTY ? 100 : 2000);
+    process.stderr.write(`Reading: ${Math.floor(fraction * 100)}%${isTTY ? '\r' : '\n'}`);
+  }
+
+  clear(): void {
+    if (process.stderr.isTTY) process.stderr.clearLine(0);
+  }
+
+  end(): void {
+    this.#nextMs = Infinity;
+    this.clear();
+  }
+}

@@ -1,0 +1,20 @@
+// frontdesk version: this program's version and the Kubernetes API version it serves.
+import { readFileSync } from 'node:fs';
+import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
+import { packagePath } from '../../apiserver/paths.js';
+
+export function version(): Promise<number> {
+  const { major, minor, patch } = kubernetesVersion;
+  process.stdout.write(
+    `frontdesk ${packageVersion()}\nKubernetes API v${major}.${minor}.${patch}\n`,
+  );
+  return Promise.resolve(0);
+}
+
+export function packageVersion(): string {
+  // Safe because this is frontdesk's own package.json.
+  const manifest = JSON.parse(readFileSync(packagePath('package.json'), 'utf8')) as {
+    version: string;
+  };
+  return manifest.version;
+}

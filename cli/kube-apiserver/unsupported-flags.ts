@@ -1,0 +1,54 @@
+// The rest of kube-apiserver 1.36's flags: those without effect here are accepted; those that would protect something, or would be
+// missed, are refused. A flag that the server has come to know goes before its row here (flags.ts).
+import type { Flag, FlagTable } from '../../apiserver/flags/parser/parse.js';
+import { onlyOf, refused, unused } from '../ignored-flags.js';
+
+const idleSwitches = `
+  shutdown-send-retry-after enable-garbage-collector watch-cache permit-address-sharing permit-port-sharing
+  audit-log-batch-throttle-enable audit-log-truncate-enabled audit-webhook-batch-throttle-enable
+  audit-webhook-truncate-enabled contention-profiling profiling service-account-lookup log-json-split-stream
+  log-text-split-stream aggregator-reject-forwarding-redirect enable-aggregator-routing enable-logs-handler`;
+
+const idle = `
+  advertise-address external-hostname goaway-chance livez-grace-period shutdown-delay-duration
+  shutdown-watch-termination-grace-period storage-initialization-timeout delete-collection-workers
+  lease-reuse-duration-seconds storage-backend storage-media-type watch-cache-sizes audit-log-batch-buffer-size
+  audit-log-batch-max-size audit-log-batch-max-wait audit-log-batch-throttle-burst audit-log-batch-throttle-qps
+  audit-log-format audit-log-truncate-max-batch-size audit-log-truncate-max-event-size
+  audit-log-version audit-webhook-batch-buffer-size audit-webhook-batch-max-size audit-webhook-batch-max-wait
+  audit-webhook-batch-throttle-burst audit-webhook-batch-throttle-qps audit-webhook-initial-backoff
+  audit-webhook-mode audit-webhook-truncate-max-batch-size audit-webhook-truncate-max-event-size
+  audit-webhook-version debug-socket-path allow-metric-labels allow-metric-labels-manifest disabled-metrics
+  show-hidden-metrics-for-version log-flush-frequency log-json-info-buffer-size log-text-info-buffer-size
+  logging-format vmodule coordinated-leadership-lease-duration coordinated-leadership-renew-deadline
+  coordinated-leadership-retry-period endpoint-reconciler-type kubelet-certificate-authority
+  kubelet-client-certificate kubelet-client-key kubelet-preferred-address-types kubelet-timeout
+  kubernetes-service-node-port max-connection-bytes-per-sec peer-advertise-ip peer-advertise-port peer-ca-file
+  proxy-client-cert-file proxy-client-key-file`;
+
+const missingSwitches = `
+  emulation-forward-compatible runtime-config-emulation-forward-compatible`;
+
+const missing = `
+  cors-allowed-origins emulated-version strict-transport-security-directives etcd-servers-overrides
+  tls-cipher-suites tls-sni-cert-key audit-webhook-config-file egress-selector-config-file
+  admission-control service-account-signing-endpoint tls-curve-preferences min-compatibility-version`;
+
+const rowsOf = (names: string, row: Flag<string>): FlagTable =>
+  Object.fromEntries(
+    names
+      .trim()
+      .split(/\s+/)
+      .map((name) => [name, row]),
+  );
+
+export const otherFlags: FlagTable = {
+  v: { ...unused('LEVEL'), letter: 'v' },
+  ...rowsOf(idleSwitches, unused('')),
+  ...rowsOf(idle, unused('VALUE')),
+  ...rowsOf(missingSwitches, refused('')),
+  ...rowsOf(missing, refused('VALUE')),
+  // blocking-strict refuses requests that cannot be written down.
+  'audit-log-mode': onlyOf('batch', 'blocking'),
+  'tls-min-version': onlyOf('VersionTLS10', 'VersionTLS11', 'VersionTLS12'),
+};

@@ -1,0 +1,56 @@
+// What the page needs from the members: their facts and their processes.
+import type { MemberLink } from '../../apiserver/console/member-link.js';
+import { OrderRefused } from '../../apiserver/console/control-commands.js';
+import type { Processes } from '../../apiserver/console/processes.js';
+import type { KeyValueStore } from '../../store/index.js';
+import type { MemberProcess } from './member-process.js';
+import { restoreAll } from './restore.js';
+
+/** @param leads told at each sign of who leads */
+export const linksOf = (
+  members: readonly MemberProcess[],
+  leads: (name: string) => void,
+): readonly MemberLink[] =>
+  members.map((member) => ({
+    name: member.name,
+    order: (order) => {
+      member.order(order);
+    },
+    follow: (tell) =>
+      member.follow((facts) => {
+        for (const fact of facts)
+          if (fact.type === 'pulse' && fact.role === 'leads') leads(fact.member);
+        tell(facts);
+      }),
+  }));
+
+export function processesOf(members: readonly MemberProcess[], store: KeyValueStore): Processes {
+  let isRestoring = false;
+  const busy = (): OrderRefused =>
+    new OrderRefused('the members are being restored: wait a moment');
+  /** One that starts while its store is changed would go on with the old one, or with none. */
+  const find = (name: string): MemberProcess | undefined => {
+    if (isRestoring) throw busy();
+    return members.find((member) => member.name === name);
+  };
+  return {
+    kill: (name) => find(name)?.kill(),
+    pause: (name) => find(name)?.pause(),
+    start: (name) => {
+      find(name)
+        ?.start()
+        .catch((error: unknown) => {
+          process.stderr.write(`frontdesk: ${error instanceof Error ? error.message : name}\n`);
+        });
+    },
+    async restore(file) {
+      if (isRestoring) throw busy();
+      isRestoring = true;
+      try {
+        return await restoreAll(members, store, file);
+      } finally {
+        isRestoring = false;
+      }
+    },
+  };
+}

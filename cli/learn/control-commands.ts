@@ -1,0 +1,76 @@
+// frontdesk learn kill leader, and the like: the buttons of the page as commands, given to the `frontdesk learn` that runs. It is
+// found through $KUBECONFIG: beside that file it has left the address of its page, and a cookie for it.
+import { readFile, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { UsageError } from '../../apiserver/flags/config.js';
+import type { Fault, Order } from '../../apiserver/console/events.js';
+
+interface Page {
+  readonly url: string;
+  readonly cookie: string;
+}
+
+const pageFile = (folder: string): string => join(folder, 'page.json');
+
+/** As secret as the administrator's kubeconfig beside it. */
+export const tellWhereThePageIs = (folder: string, page: Page): Promise<void> =>
+  writeFile(pageFile(folder), JSON.stringify(page), { mode: 0o600 });
+
+const fault =
+  (kind: Fault) =>
+  (member: string): Order => ({ type: 'fault', member, fault: kind });
+
+interface Verb {
+  /** Whether it is done to each of the words that follow. */
+  readonly takes: 'members' | 'file' | 'nothing';
+  readonly order: (word: string) => Order;
+}
+
+const verbs: Readonly<Record<string, Verb>> = {
+  kill: { takes: 'members', order: fault('kill') },
+  pause: { takes: 'members', order: fault('pause') },
+  'cut-off': { takes: 'members', order: fault('cut off') },
+  'slow-disk': { takes: 'members', order: fault('slow disk') },
+  mend: { takes: 'members', order: (member) => ({ type: 'mend', member }) },
+  compact: { takes: 'nothing', order: () => ({ type: 'compact', revision: 0 }) },
+  restore: { takes: 'file', order: (file) => ({ type: 'restore', file: resolve(file) }) },
+};
+
+const usage = `expected one of ${Object.keys(verbs).join(', ')}`;
+const wanted = {
+  members: 'name a member: leader, follower, member-1, …',
+  file: 'name the file of a backup',
+  nothing: 'nothing follows compact',
+} as const;
+
+export async function giveOrders([name = '', ...words]: readonly string[]): Promise<number> {
+  const verb = Object.hasOwn(verbs, name) ? verbs[name] : undefined;
+  if (verb === undefined) throw new UsageError(usage);
+  const given = words.length === 0 && name === 'mend' ? ['all'] : words;
+  const isRight = { members: given.length > 0, file: given.length === 1, nothing: !given.length };
+  if (!isRight[verb.takes]) throw new UsageError(wanted[verb.takes]);
+  const page = await findPage();
+  for (const word of verb.takes === 'nothing' ? [''] : given) await give(page, verb.order(word));
+  return 0;
+}
+
+async function findPage(): Promise<Page> {
+  const file = pageFile(dirname(resolve(process.env['KUBECONFIG'] ?? '.')));
+  try {
+    return JSON.parse(await readFile(file, 'utf8')) as Page; // as: written above
+  } catch (cause) {
+    const advice = 'paste the line with KUBECONFIG that it has printed';
+    throw new Error(`no frontdesk learn is known in this terminal: ${advice}`, { cause });
+  }
+}
+
+async function give({ url, cookie }: Page, order: Order): Promise<void> {
+  const headers = { 'Content-Type': 'application/json', Cookie: cookie };
+  const asked = { method: 'POST', headers, body: JSON.stringify(order) };
+  const answer = await fetch(new URL('orders', url), asked).catch((cause: unknown) => {
+    throw new Error('frontdesk learn does not run any more', { cause });
+  });
+  if (answer.ok) return;
+  const { message } = (await answer.json()) as { message: string }; // as: how the page's server refuses
+  throw new Error(message);
+}

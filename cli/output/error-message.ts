@@ -1,0 +1,55 @@
+// Turns an error into one line for the user, without a stack trace, and an exit code.
+import { DataFolderError } from '../../store/index.js';
+import { UsageError } from '../../apiserver/flags/config.js';
+
+export interface Failure {
+  readonly line: string;
+  readonly code: number;
+}
+
+export function describeFailure(error: unknown): Failure {
+  if (error instanceof UsageError) return { line: error.message, code: 2 };
+  if (error instanceof DataFolderError) return { line: error.message, code: 1 };
+  if (!(error instanceof Error)) return { line: oneLine(String(error)), code: 1 };
+  return { line: oneLine(systemFailure(error) ?? error.message), code: 1 };
+}
+
+/** Describes the most common system errors. */
+function systemFailure(error: Error): string | undefined {
+  // Safe because system errors have these fields and other errors leave them undefined.
+  const { code, path, syscall, address, port } = error as NodeJS.ErrnoException & {
+    address?: string;
+    port?: number;
+  };
+  const place = `${address ?? ''}:${port ?? ''}`;
+  switch (code) {
+    case 'EADDRINUSE':
+      return `${place} is in use by another program; choose another with --secure-port`;
+    case 'EADDRNOTAVAIL':
+      return `this machine has no address ${address ?? ''}; choose another with --bind-address`;
+    case 'EACCES':
+    case 'EPERM':
+    case 'EROFS':
+      if (syscall === 'listen' || syscall === 'bind') return `not allowed to listen on ${place}`;
+      // Without a path, the system's own message is best, because it names the failed call.
+      return path === undefined ? undefined : `no permission for ${path}`;
+    case 'ENOENT':
+      return path === undefined ? undefined : `${path} does not exist`;
+    case 'EISDIR':
+      return path === undefined
+        ? 'a folder was named where a file is needed'
+        : `${path} is a folder`;
+    case 'SELF_SIGNED_CERT_IN_CHAIN':
+    case 'DEPTH_ZERO_SELF_SIGNED_CERT':
+    case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
+    case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
+    case 'CERT_SIGNATURE_FAILURE':
+      return "the server's certificate is not from the kubeconfig's authority; is it another server's kubeconfig?";
+    case 'ECONNREFUSED':
+      return `no server answers at ${place}; is frontdesk running?`;
+    default:
+      return undefined;
+  }
+}
+
+const oneLine = (text: string): string => text.replace(/\s*\n\s*/g, ' ').trim();

@@ -1,0 +1,13 @@
+// The log of a server that has its process to itself: on stderr, JSON for programs, and a cluster's life in plain words.
+import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
+import { openLog, type Log } from '../../apiserver/server/logger.js';
+import { systemClock, type ClusterEvent } from '../../store/index.js';
+
+export const logLine: Log = openLog((line) => {
+  process.stderr.write(`${JSON.stringify(line)}\n`);
+}, systemClock);
+
+export function tellCluster(event: ClusterEvent): void {
+  const time = new Date(systemClock.now()).toISOString();
+  process.stderr.write(`${time} cluster: ${clusterWords(event)}\n`);
+}

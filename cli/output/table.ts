@@ -1,0 +1,79 @@
+// Prints meta.k8s.io Tables in columns, as kubectl does. The rows of a watch keep the column widths
+// of the rows before them.
+import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
+import { printable } from './sanitize.js';
+
+export interface Table {
+  readonly columnDefinitions: readonly { readonly name: string; readonly priority: number }[];
+  readonly rows: readonly {
+    readonly cells: readonly unknown[];
+    readonly object?: { readonly metadata?: { readonly namespace?: string } };
+  }[];
+}
+
+export interface TableOptions {
+  /** Includes the columns with a priority above 0. */
+  readonly wide: boolean;
+  /** Adds a NAMESPACE column. */
+  readonly namespaces: boolean;
+  /** Adds an EVENT column with the type of the watch event. */
+  readonly events: boolean;
+  /** More rows will follow, so the columns start with spare width. */
+  readonly grows: boolean;
+}
+
+/** Most names and cells fit into these widths. */
+const growingWidths = { NAMESPACE: 16, NAME: 32, other: 8 } as const;
+
+export class TablePrinter {
+  readonly #options: TableOptions;
+  /** Only the first Table of a watch is sure to have column definitions. */
+  #columns: Table['columnDefinitions'] = [];
+  readonly #widths: number[] = [];
+
+  constructor(options: TableOptions) {
+    this.#options = options;
+  }
+
+  /** Formats the rows. The first call also returns the heading. */
+  print(table: Table, event = ''): string {
+    const isFirst = this.#columns.length === 0;
+    if (isFirst) this.#columns = table.columnDefinitions;
+    const shown = this.#columns
+      .map((column, index) => ({ ...column, index }))
+      .filter(({ priority }) => priority === 0 || this.#options.wide);
+    const { events, namespaces } = this.#options;
+    const heading = [
+      ...(events ? ['EVENT'] : []),
+      ...(namespaces ? ['NAMESPACE'] : []),
+      ...shown.map(({ name }) => name.toUpperCase()),
+    ];
+    const rows = table.rows.map(({ cells, object }) => [
+      ...(events ? [event] : []),
+      ...(namespaces ? [object?.metadata?.namespace ?? ''] : []),
+      ...shown.map(({ index }) => cellText(cells[index])),
+    ]);
+    if (isFirst && this.#options.grows) this.#widths.push(...heading.map(growingWidth));
+    return this.#inColumns(isFirst ? [heading, ...rows] : rows);
+  }
+
+  #inColumns(rows: readonly (readonly string[])[]): string {
+    for (const row of rows) {
+      for (const [index, text] of row.entries())
+        this.#widths[index] = Math.max(this.#widths[index] ?? 0, text.length);
+    }
+    const padded = (text: string, index: number): string =>
+      text.padEnd((this.#widths[index] ?? 0) + 3);
+    return rows.map((row) => `${row.map(padded).join('').trimEnd()}\n`).join('');
+  }
+}
+
+const growingWidth = (heading: string): number =>
+  heading === 'NAME' || heading === 'NAMESPACE' ? growingWidths[heading] : growingWidths.other;
+
+function cellText(cell: unknown): string {
+  if (cell === null || cell === undefined) return '<none>';
+  return printable(
+    typeof cell === 'string' ? (cell.split('\n')[0] ?? '') : stringifyJson(toJson(cell)),
+  );
+}

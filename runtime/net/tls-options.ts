@@ -1,0 +1,69 @@
+// The TLS options of every client and server in the program.
+//
+// Go treats each certificate in a CA bundle as a trust anchor, while OpenSSL by default insists on
+// a self-signed root. These options follow Go. A bundle that holds only an intermediate CA trusts
+// what that CA issued, and nothing issued by its root or by a sibling.
+import { constants } from 'node:crypto';
+import { isIP } from 'node:net';
+import type { SecureContextOptions, SecureVersion, Server } from 'node:tls';
+import { keyExchange } from './tls-groups.js';
+
+type Pem = string | Uint8Array;
+
+export interface TlsSettings {
+  /** The CA bundles that verify the other side. The default is Node.js's root CAs. */
+  readonly ca?: Pem | readonly string[] | undefined;
+  readonly cert?: Pem | undefined;
+  readonly key?: Pem | undefined;
+  /** OpenSSL's names of TLS 1.2 cipher suites, separated by colons. */
+  readonly ciphers?: string | undefined;
+  readonly minVersion?: SecureVersion | undefined;
+  readonly maxVersion?: SecureVersion | undefined;
+}
+
+/** Returns options for `tls.connect`, `https.Agent` and `tls.createSecureContext`. */
+export function clientTlsOptions(settings: TlsSettings): SecureContextOptions {
+  const { ca, cert, key, ciphers, minVersion, maxVersion } = settings;
+  return {
+    // Without a bundle, the flag would only make Node.js copy its root store.
+    ...(ca !== undefined && {
+      ca: typeof ca === 'string' || ca instanceof Uint8Array ? toBuffer(ca) : [...ca],
+      allowPartialTrustChain: true,
+    }),
+    ...(cert !== undefined && { cert: toBuffer(cert) }),
+    ...(key !== undefined && { key: toBuffer(key) }),
+    ...(ciphers !== undefined && { ciphers }),
+    ...(minVersion !== undefined && { minVersion }),
+    ...(maxVersion !== undefined && { maxVersion }),
+  };
+}
+
+/** Returns options for a TLS server. Call `trustIntermediateCas` after applying them. */
+export const serverTlsOptions = (settings: TlsSettings): SecureContextOptions => ({
+  ...clientTlsOptions(settings),
+  ecdhCurve: keyExchange(),
+  // A resumed session lacks the intermediate CAs that the client presented, and authentication
+  // and revocation checks need them.
+  secureOptions: constants.SSL_OP_NO_TICKET,
+});
+
+interface ServerInternals {
+  readonly _sharedCreds?: { readonly context?: { setAllowPartialTrustChain?(): void } };
+}
+
+/**
+ * Applies `allowPartialTrustChain`, which `tls.Server` drops from its options (Node.js 20 to 26).
+ * Call it after `createServer` and after each `setSecureContext`. If Node.js renames these
+ * internals, the server falls back to requiring a root CA, so it never trusts too much.
+ */
+export function trustIntermediateCas(server: Server): void {
+  // Safe because every step of the path is optional.
+  (server as ServerInternals)._sharedCreds?.context?.setAllowPartialTrustChain?.();
+}
+
+/** Returns the SNI name for a host, or '' for an IP address, which RFC 6066 does not allow. */
+export const serverNameOf = (host: string): string => (isIP(host) === 0 ? host : '');
+
+// The type checker cannot choose an overload of Buffer.from for a union.
+const toBuffer = (pem: Pem): Buffer =>
+  typeof pem === 'string' ? Buffer.from(pem, 'utf8') : Buffer.from(pem);

@@ -1,0 +1,50 @@
+// Remembered: what was found out with some effort, whose a token is or what a webhook said, for as long as it counts. The oldest go
+// first, by age and when there are too many bytes of them.
+import type { Clock } from './clock.js';
+
+const bytesMax = 8 * 1024 * 1024;
+/** What is larger would push out the others: somebody may want that. */
+const bytesOfOneMax = 256 * 1024;
+const bytesBeside = 512;
+
+interface Known<Answer> {
+  readonly answer: Answer;
+  readonly bytes: number;
+  readonly untilMs: number;
+}
+
+export class Remembered<Answer> {
+  readonly #clock: Pick<Clock, 'monotonic'>;
+  readonly #known = new Map<string, Known<Answer>>();
+  #bytes = 0;
+
+  constructor(clock: Pick<Clock, 'monotonic'>) {
+    this.#clock = clock;
+  }
+
+  get(question: string): Answer | undefined {
+    const known = this.#known.get(question);
+    return known !== undefined && known.untilMs > this.#clock.monotonic()
+      ? known.answer
+      : undefined;
+  }
+
+  /** `answerBytes`: absent, it is made of the question, as claims are of a token. */
+  add(question: string, answer: Answer, forMs: number, answerBytes = 2 * question.length): void {
+    const bytes = bytesBeside + question.length + answerBytes;
+    if (forMs <= 0 || bytes > bytesOfOneMax) return;
+    const nowMs = this.#clock.monotonic();
+    this.#drop(question);
+    this.#known.set(question, { answer, bytes, untilMs: nowMs + forMs });
+    this.#bytes += bytes;
+    for (const [oldest, { untilMs }] of this.#known) {
+      if (untilMs > nowMs && this.#bytes <= bytesMax) return;
+      this.#drop(oldest);
+    }
+  }
+
+  #drop(question: string): void {
+    this.#bytes -= this.#known.get(question)?.bytes ?? 0;
+    this.#known.delete(question);
+  }
+}

@@ -1,0 +1,148 @@
+// The tables on disk, in one LMDB file. Defragmentation replaces the file with a compacted copy.
+// Reads continue and views stay valid during it, while commits wait. After a crash at any step the
+// database is either the old file or the copy, and both hold the same rows.
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseFiles, nodeFileSteps, type FileSteps } from './database-files.js';
+import { lmdbOpener, type LmdbFile } from './lmdb-file.js';
+import { checkTablesFile } from './file-check.js';
+import {
+  tableNames,
+  type TableName,
+  type TableRow,
+  type Tables,
+  type TablesView,
+  type TableWrite,
+} from './backend.js';
+
+export interface LmdbOptions {
+  /** Whether a commit waits for fsync. Defaults to true. */
+  readonly waitsForDisk?: boolean;
+  readonly files?: FileSteps;
+}
+
+/** Opens or creates the database in `dir`. The caller must hold the data directory's lock. */
+export async function openLmdbTables(dir: string, options: LmdbOptions = {}): Promise<LmdbTables> {
+  const files = options.files ?? nodeFileSteps;
+  if (!fs.existsSync(dir)) fs.mkdirSync(dir, { recursive: true, mode: 0o700 });
+  // An interrupted defragmentation leaves its copy behind.
+  files.remove(join(dir, copyName));
+  files.remove(join(dir, `${copyName}-lock`));
+  const path = new DatabaseFiles(dir, files).prepare();
+  checkTablesFile(path);
+  const open = await lmdbOpener(tableNames, { waitsForDisk: options.waitsForDisk ?? true });
+  const file = open(path);
+  await file.created();
+  return new LmdbTables(dir, file, open, files);
+}
+
+const copyName = 'db.defrag';
+
+export class LmdbTables implements Tables {
+  readonly volatile = false;
+  readonly #dir: string;
+  readonly #open: (path: string) => LmdbFile;
+  readonly #files: FileSteps;
+  readonly #databaseFiles: DatabaseFiles;
+  #file: LmdbFile;
+  /** The tail of the queue that serializes commits and defragmentations. */
+  #last: Promise<unknown> = Promise.resolve();
+  /** The pending closes of replaced files, which wait for their views. */
+  readonly #retired = new Set<Promise<void>>();
+  #failure: { readonly cause: unknown } | undefined;
+
+  constructor(dir: string, file: LmdbFile, open: (path: string) => LmdbFile, files: FileSteps) {
+    this.#dir = dir;
+    this.#file = file;
+    this.#open = open;
+    this.#files = files;
+    this.#databaseFiles = new DatabaseFiles(dir, files);
+  }
+
+  get(table: TableName, key: Uint8Array): Uint8Array | undefined {
+    return this.#file.get(table, key);
+  }
+
+  scan(table: TableName, start?: Uint8Array): Iterable<TableRow> {
+    return this.#file.scan(table, start);
+  }
+
+  commit(writes: readonly TableWrite[]): Promise<void> {
+    return this.#enqueue(() => this.#file.commit(writes));
+  }
+
+  view(): TablesView {
+    return this.#file.view();
+  }
+
+  fileBytes(): number {
+    return this.#file.sizeBytes;
+  }
+
+  bytesInUse(): number {
+    return this.#file.bytesInUse();
+  }
+
+  defragment(): Promise<void> {
+    return this.#enqueue(async () => {
+      const copy = join(this.#dir, copyName);
+      let path: string;
+      try {
+        this.#files.remove(copy);
+        await this.#file.copyTo(copy);
+        this.#files.sync(copy);
+        path = this.#databaseFiles.replace(copy);
+      } catch (error) {
+        // The old file is unchanged and stays in use.
+        this.#files.remove(copy);
+        throw error;
+      }
+      this.#switchTo(path);
+    });
+  }
+
+  /**
+   * Prepares for the file to be replaced by a snapshot. Resolves when no commit or defragmentation
+   * is running, and rejects later ones. Reads continue until `close`.
+   */
+  retire(): Promise<void> {
+    return this.#enqueue(() => {
+      this.#failure = { cause: new Error('a snapshot replaced the database file') };
+      return Promise.resolve();
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#last.catch(() => undefined);
+    await Promise.all([this.#file.close(), ...this.#retired]);
+    this.#databaseFiles.removeSuperseded();
+  }
+
+  /** The copy is already the database, so a failure here must stop all further commits. */
+  #switchTo(path: string): void {
+    try {
+      this.#databaseFiles.finishReplace(path);
+      const old = this.#file;
+      this.#file = this.#open(path);
+      const closing = old
+        .close()
+        .then(() => void this.#databaseFiles.removeSuperseded())
+        // A file that could not be deleted only takes up space until the next start.
+        .catch(() => undefined)
+        .finally(() => this.#retired.delete(closing));
+      this.#retired.add(closing);
+    } catch (error) {
+      this.#failure = { cause: error };
+      throw error;
+    }
+  }
+
+  #enqueue<T>(task: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(() => {
+      if (this.#failure) throw new Error('the database file is not writable', this.#failure);
+      return task();
+    });
+    this.#last = result.catch(() => undefined);
+    return result;
+  }
+}

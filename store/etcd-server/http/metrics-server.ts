@@ -1,0 +1,37 @@
+// Servers for plain requests alone: the pages of --listen-metrics-urls, and with the gateway --listen-client-http-urls.
+import { givenServer } from '../../../runtime/net/http1-pipelining.js';
+import { listen, type ListenerOptions } from '../listener.js';
+import { plainHttp2, type HttpHandler } from '../grpc-http-mux.js';
+
+export interface PagesServer {
+  /** As given, with the ports that were taken. */
+  readonly urls: readonly string[];
+  close(): Promise<void>;
+}
+
+/** Errors: those of listenTo. */
+export async function startPagesServer(
+  urls: readonly string[],
+  handler: HttpHandler,
+  options: Omit<ListenerOptions, 'http1' | 'http2'>,
+): Promise<PagesServer> {
+  const http1 = givenServer(handler);
+  const http2 = plainHttp2(handler);
+  const listening = await listen(urls, {
+    ...options,
+    http1: (socket) => http1.emit('connection', socket),
+    http2: (socket) => http2.emit('connection', socket),
+  }).catch((error: unknown) => {
+    http1.close();
+    throw error;
+  });
+  return {
+    urls: listening.urls,
+    close() {
+      const stopped = listening.stop();
+      listening.destroy();
+      http1.close();
+      return stopped;
+    },
+  };
+}

@@ -1,0 +1,110 @@
+// Long answers of the JSON gateway. They come encoded (store/etcd-server/chunked-encoder.ts), and are printed element by element from those
+// bytes, in many turns of the event loop and at the pace the client reads. Read next: json-messages.ts.
+import type { ServerResponse } from 'node:http';
+import { setImmediate } from 'node:timers';
+import { untypedMessage } from '../codec.js';
+import { WireReader, wireTypes } from '../wire.js';
+import { messageToJson } from './json-messages.js';
+
+/** Shorter ones are printed at once. */
+const longBytes = 16 * 1024;
+const chunkCharacters = 64 * 1024;
+const elementsPerTurn = 10_000;
+
+/** As JSON.stringify(messageToJson(…)) of the message, in pieces; undefined where others may have their turn. */
+export function* jsonPieces(name: string, bytes: Uint8Array): Generator<string | undefined> {
+  const type = untypedMessage(name);
+  if (bytes.length < longBytes) {
+    yield JSON.stringify(messageToJson(name, type.decode(bytes)));
+    return;
+  }
+  const { messages, rest } = yield* split(name, bytes);
+  const plain = messageToJson(name, type.decode(rest));
+  let lead = '{';
+  for (const field of type.fields) {
+    const found = messages.get(field.number);
+    if (found === undefined && !Object.hasOwn(plain, field.name)) continue;
+    yield `${lead}${JSON.stringify(field.name)}:`;
+    lead = ',';
+    if (found === undefined) yield JSON.stringify(plain[field.name]);
+    else if (field.isRepeated) yield* listPieces(field.type, found);
+    else yield* jsonPieces(field.type, joined(found));
+  }
+  yield lead === '{' ? '{}' : '}';
+}
+
+/** Of one message in several parts the parts follow each other. */
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const [only, ...others] = parts;
+  return only !== undefined && others.length === 0 ? only : Buffer.concat(parts);
+}
+
+function* listPieces(type: string, list: readonly Uint8Array[]): Generator<string | undefined> {
+  let lead = '[';
+  for (const each of list) {
+    yield lead;
+    lead = ',';
+    yield* jsonPieces(type, each);
+  }
+  yield ']';
+}
+
+interface Parts {
+  /** Encoded, by their field's number. */
+  readonly messages: ReadonlyMap<number, readonly Uint8Array[]>;
+  /** The message without them. */
+  readonly rest: Uint8Array;
+}
+
+function* split(name: string, bytes: Uint8Array): Generator<undefined, Parts> {
+  const numbers = new Set(
+    untypedMessage(name).fields.flatMap(({ kind, number }) => (kind === 'message' ? [number] : [])),
+  );
+  const messages = new Map<number, Uint8Array[]>();
+  const rest: Uint8Array[] = [];
+  const reader = new WireReader(bytes);
+  for (let count = 1; reader.at < reader.end; count++) {
+    const start = reader.at;
+    const tag = reader.varint();
+    const number = Math.floor(tag / 8);
+    if (tag % 8 === wireTypes.bytes && numbers.has(number)) {
+      const list = messages.get(number);
+      if (list === undefined) messages.set(number, [reader.raw()]);
+      else list.push(reader.raw());
+    } else {
+      reader.skip(tag % 8);
+      rest.push(bytes.subarray(start, reader.at));
+    }
+    if (count % elementsPerTurn === 0) yield undefined;
+  }
+  return { messages, rest: Buffer.concat(rest) };
+}
+
+/** `signal`: the client went away. */
+export async function writeLongJson(
+  response: ServerResponse,
+  name: string,
+  bytes: Uint8Array,
+  signal: AbortSignal,
+): Promise<void> {
+  let text = '';
+  for (const piece of jsonPieces(name, bytes)) {
+    text += piece ?? '';
+    if (piece !== undefined && text.length < chunkCharacters) continue;
+    if (text === '' || response.write(text)) await new Promise(setImmediate);
+    else await drained(response);
+    if (signal.aborted) return;
+    text = '';
+  }
+  response.end(text);
+}
+
+function drained(response: ServerResponse): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      response.off('drain', done).off('close', done);
+      resolve();
+    };
+    response.on('drain', done).on('close', done);
+  });
+}

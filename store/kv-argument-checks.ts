@@ -1,0 +1,68 @@
+// Wraps the store that `startStore` returns. JavaScript callers can pass anything, and an argument
+// of the wrong type must be rejected before it is written to the log and replayed at every start.
+import { isUint8Array } from 'node:util/types';
+import { shown, type Wanted } from '../runtime/option-validation.js';
+import { isLeaseId, type KeyValueStore } from './kv.js';
+
+const bytes: Wanted = {
+  what: "a Uint8Array, such as new TextEncoder().encode('a')",
+  fits: isUint8Array,
+};
+const integer: Wanted = { what: 'an integer', fits: Number.isInteger };
+const seconds: Wanted = {
+  what: 'a number',
+  fits: (value) => typeof value === 'number' && !Number.isNaN(value),
+};
+const leaseId: Wanted = { what: 'a signed 64-bit bigint, such as 1n', fits: isLeaseId };
+
+const fieldTypes = new Map([
+  ['key', bytes],
+  ['end', bytes],
+  ['value', bytes],
+  ['number', integer],
+]);
+
+/** The returned store's methods are bound, and throw or reject with a TypeError for bad input. */
+export const checkedKv = (store: KeyValueStore): KeyValueStore =>
+  new Proxy(store, {
+    get(target, name) {
+      const member: unknown = Reflect.get(target, name, target);
+      if (typeof member !== 'function') return member;
+      return (...args: readonly unknown[]): unknown => {
+        const error = checkArguments(name, args);
+        if (error === undefined) return Reflect.apply(member, target, args);
+        if (name === 'watch') throw error;
+        return Promise.reject(error);
+      };
+    },
+  });
+
+function checkArguments(
+  method: string | symbol,
+  [first, second = 0n]: readonly unknown[],
+): TypeError | undefined {
+  if (method === 'compact') return check('revision', first, integer);
+  if (method !== 'grantLease') return checkFields(first);
+  return check('ttlSeconds', first, seconds) ?? check('id', second, leaseId);
+}
+
+/** Checks a query, or a transaction with its comparisons and operations. */
+function checkFields(request: unknown): TypeError | undefined {
+  if (typeof request !== 'object' || request === null || ArrayBuffer.isView(request))
+    return undefined;
+  const comparesValue = 'result' in request && 'target' in request && request.target === 'value';
+  if (comparesValue && Reflect.get(request, 'value') === undefined)
+    return check('value', undefined, bytes);
+  for (const [name, value] of Object.entries(request)) {
+    if (value === undefined) continue;
+    const type = fieldTypes.get(name);
+    const error = type ? check(name, value, type) : checkFields(value);
+    if (error !== undefined) return error;
+  }
+  return undefined;
+}
+
+function check(name: string, value: unknown, { what, fits }: Wanted): TypeError | undefined {
+  if (fits(value)) return undefined;
+  return new TypeError(`invalid value ${shown(value)} for ${name}: expected ${what}`);
+}

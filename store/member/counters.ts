@@ -1,0 +1,81 @@
+// What a member counts as it happens; the rest of its metrics is asked for when the page is (metrics.ts).
+import type { Clock } from '../../runtime/clock.js';
+import { StoreError, type StoreErrorCode } from '../errors.js';
+import { diskSecondsBounds, Histogram, metric, type MetricFamily } from '../../runtime/metrics.js';
+
+/** A proposal that ends so was not decided, or never made. */
+const failures: readonly StoreErrorCode[] = [
+  ...(['timeout', 'timeout-leader-lost', 'stopped', 'too-many-requests', 'no-leader'] as const),
+];
+
+export class MemberCounts {
+  readonly walSync = new Histogram(
+    'etcd_disk_wal_fsync_duration_seconds',
+    'The latency distributions of fsync called by WAL.',
+    diskSecondsBounds,
+  );
+  readonly commit = new Histogram(
+    'etcd_disk_backend_commit_duration_seconds',
+    'The latency distributions of commit called by backend.',
+    diskSecondsBounds,
+  );
+  readonly #clock: Clock;
+  #pending = 0;
+  #failed = 0;
+  #leaderChanges = 0;
+  #leader = 0n;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  async sync(sync: () => Promise<void>): Promise<void> {
+    const startedMs = this.#clock.monotonic();
+    await sync();
+    this.walSync.observe((this.#clock.monotonic() - startedMs) / 1000);
+  }
+
+  async proposal<T>(propose: () => Promise<T>): Promise<T> {
+    this.#pending++;
+    try {
+      return await propose();
+    } catch (error) {
+      if (error instanceof StoreError && failures.includes(error.code)) this.#failed++;
+      throw error;
+    } finally {
+      this.#pending--;
+    }
+  }
+
+  /** A new leader counts, the loss of one does not. */
+  leaderIs(leader: bigint): void {
+    if (leader === this.#leader || leader === 0n) return;
+    this.#leader = leader;
+    this.#leaderChanges++;
+  }
+
+  families(): readonly MetricFamily[] {
+    return [
+      this.walSync.family(),
+      this.commit.family(),
+      metric(
+        'counter',
+        'etcd_server_leader_changes_seen_total',
+        'The number of leader changes seen.',
+        this.#leaderChanges,
+      ),
+      metric(
+        'gauge',
+        'etcd_server_proposals_pending',
+        'The current number of pending proposals to commit.',
+        this.#pending,
+      ),
+      metric(
+        'counter',
+        'etcd_server_proposals_failed_total',
+        'The total number of failed proposals seen.',
+        this.#failed,
+      ),
+    ];
+  }
+}

@@ -1,0 +1,41 @@
+// RunningReads: reads that take more than one turn of the event loop, and the revisions they read at. Nothing of those is
+// compacted, and the tables stay open, until they are done. They never wait for a client.
+import { StoreError } from '../../errors.js';
+
+export class RunningReads {
+  readonly #revisions = new Map<symbol, number>();
+  #isClosed = false;
+  #idleWaiters: (() => void)[] = [];
+
+  /** Infinity: there is none. */
+  get oldestRevision(): number {
+    let oldest = Infinity;
+    for (const revision of this.#revisions.values()) oldest = Math.min(oldest, revision);
+    return oldest;
+  }
+
+  begin(revision: number): () => void {
+    const id = Symbol('read');
+    this.#revisions.set(id, revision);
+    return () => {
+      this.#revisions.delete(id);
+      if (this.#revisions.size > 0) return;
+      for (const resolve of this.#idleWaiters.splice(0)) resolve();
+    };
+  }
+
+  /** Throws 'stopped' once the store is closed. */
+  check(): void {
+    if (this.#isClosed) throw new StoreError('stopped');
+  }
+
+  /** Ends them at their next slice. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  idle(): Promise<void> {
+    if (this.#revisions.size === 0) return Promise.resolve();
+    return new Promise((resolve) => this.#idleWaiters.push(resolve));
+  }
+}

@@ -1,0 +1,204 @@
+// Compaction: refuses old revisions at once, removes their rows in the background, in small batches with pauses. Marks
+// in the meta table say what was asked for (before the work) and what is done (after), so an interrupted one goes on at
+// the next open. Which rows go: KeyIndex.compactKey.
+import type { Clock } from '../../../runtime/clock.js';
+import { StoreError } from '../../errors.js';
+import type { KeyHash } from './hash-kv.js';
+import { droppable } from './key-index.js';
+import type { Keyspace } from './keyspace.js';
+import { parseRowKey, rowKey } from './revision.js';
+import type { RunningReads } from './active-reads.js';
+import type { Tables } from '../../backend/backend.js';
+import type { WriteBuffer } from '../../backend/write-buffer.js';
+
+const scheduledKey = Buffer.from('scheduledCompactRev');
+const finishedKey = Buffer.from('finishedCompactRev');
+const hashesMax = 10;
+
+export interface CompactionMarks {
+  /** -1: never compacted (compacting at 0 is accepted once, as in etcd). */
+  readonly scheduled: number;
+  readonly finished: number;
+}
+
+export interface CompactionPace {
+  readonly keysPerBatch: number;
+  readonly rowsPerBatch: number;
+  readonly pauseMs: number;
+}
+
+export const compactionPaceDefault: CompactionPace = {
+  keysPerBatch: 1_000,
+  rowsPerBatch: 2_000,
+  pauseMs: 10,
+};
+
+export function readCompactionMarks(tables: Tables): CompactionMarks {
+  const read = (key: Uint8Array): number => {
+    const row = tables.get('meta', key);
+    return row === undefined ? -1 : parseRowKey(row).main;
+  };
+  return { scheduled: read(scheduledKey), finished: read(finishedKey) };
+}
+
+export interface CompactionParts {
+  readonly keyspace: Keyspace;
+  readonly buffer: WriteBuffer;
+  readonly clock: Clock;
+  readonly reads: RunningReads;
+  /** HashKV: see hash-kv.ts. Undefined when the revision it is given changes meanwhile. */
+  readonly hash: (revision: number, compactRevision: () => number) => Promise<KeyHash | undefined>;
+}
+
+export class Compaction {
+  readonly #keyspace: Keyspace;
+  readonly #buffer: WriteBuffer;
+  readonly #clock: Clock;
+  readonly #reads: RunningReads;
+  readonly #pace: CompactionPace;
+  #scheduled: number;
+  #finished: number;
+  #cancelPause: (() => void) | undefined;
+  #idleWaiters: (() => void)[] = [];
+  readonly #hash: CompactionParts['hash'];
+  #hashing: { readonly revision: number; readonly done: Promise<void> } | undefined;
+  #hashes: readonly KeyHash[] = [];
+  /** What nobody will compare: no hash is kept of it. */
+  #unhashed = -1;
+  #isRunning = false;
+  #isStopped = false;
+
+  constructor(
+    parts: CompactionParts,
+    start: { readonly marks: CompactionMarks; readonly pace: CompactionPace },
+  ) {
+    this.#keyspace = parts.keyspace;
+    this.#buffer = parts.buffer;
+    this.#clock = parts.clock;
+    this.#reads = parts.reads;
+    this.#hash = parts.hash;
+    this.#pace = start.pace;
+    this.#scheduled = Math.max(start.marks.scheduled, start.marks.finished);
+    this.#finished = start.marks.finished;
+    if (this.#finished === this.#scheduled) return;
+    // It was interrupted: what its hash was made of is gone in part.
+    this.#isRunning = true;
+    this.#pauseThen({ revision: this.#scheduled, nextKey: '' });
+  }
+
+  /** Reads below this are refused; -1 before the first compaction. */
+  get revision(): number {
+    return this.#scheduled;
+  }
+
+  /** Errors: 'compacted', 'future-revision'. */
+  schedule(revision: number): void {
+    if (revision <= this.#scheduled)
+      throw new StoreError('compacted', { compactRevision: this.#scheduled });
+    if (revision > this.#keyspace.revision) throw new StoreError('future-revision');
+    this.#scheduled = revision;
+    this.#buffer.put('meta', scheduledKey, rowKey(revision, 0));
+    if (!this.#isRunning) this.#start();
+  }
+
+  /** schedule() for a store that begins anew there: it has no other members whose hashes would be compared with its own. */
+  beginAt(revision: number): void {
+    this.#unhashed = revision;
+    this.schedule(revision);
+  }
+
+  /** Resolves when nothing is left to remove (etcd's physical compaction). */
+  idle(): Promise<void> {
+    if (this.#finished >= this.#scheduled) return Promise.resolve();
+    return new Promise((resolve) => this.#idleWaiters.push(resolve));
+  }
+
+  /** HashKV at a revision as it was before the compaction there, which changes it. Of the last ten, as in etcd. */
+  async hashAt(revision: number): Promise<KeyHash | undefined> {
+    if (this.#hashing?.revision === revision) await this.#hashing.done;
+    return this.#hashes.find(({ hashRevision }) => hashRevision === revision);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelPause?.();
+    this.#cancelPause = undefined;
+    this.#releaseWaiters();
+  }
+
+  #start(): void {
+    const revision = this.#scheduled;
+    this.#isRunning = true;
+    const done = this.#keepHash(revision, this.#finished).then(() => {
+      this.#hashing = undefined;
+      if (!this.#isStopped) this.#pauseThen({ revision, nextKey: '' });
+    });
+    this.#hashing = { revision, done };
+  }
+
+  async #keepHash(revision: number, compactedAt: number): Promise<void> {
+    if (revision === this.#unhashed) return;
+    try {
+      const hash = await this.#hash(revision, () => (this.#isStopped ? NaN : compactedAt));
+      if (hash) this.#hashes = [...this.#hashes, hash].slice(-hashesMax);
+    } catch {
+      // The store stops, or its disk failed: that is told elsewhere.
+    }
+  }
+
+  #pauseThen(pass: Pass): void {
+    this.#cancelPause = this.#clock.after(this.#pace.pauseMs, () => {
+      this.#cancelPause = undefined;
+      // A read that began before this compaction was asked for still needs what it is to remove.
+      if (this.#reads.oldestRevision < pass.revision) this.#pauseThen(pass);
+      else this.#runBatch(pass);
+    });
+  }
+
+  #runBatch({ revision, nextKey }: Pass): void {
+    const { keysPerBatch, rowsPerBatch } = this.#pace;
+    const keys: string[] = [];
+    let visited = 0;
+    let next: string | undefined;
+    this.#keyspace.index.forRange({ start: nextKey, end: undefined }, (entry) => {
+      if (visited++ === keysPerBatch) {
+        next = entry.key;
+        return false;
+      }
+      if (droppable(entry, revision) > 0) keys.push(entry.key);
+      return true;
+    });
+    let rowsLeft = rowsPerBatch;
+    for (const key of keys) {
+      rowsLeft -= this.#keyspace.compactKey(key, revision, rowsLeft);
+      if (rowsLeft > 0) continue;
+      next = key; // it may have more to give
+      break;
+    }
+    if (next === undefined) this.#finish(revision);
+    else this.#pauseThen({ revision, nextKey: next });
+    this.#buffer.touch();
+  }
+
+  #finish(revision: number): void {
+    this.#finished = revision;
+    this.#buffer.put('meta', finishedKey, rowKey(revision, 0));
+    if (this.#finished < this.#scheduled) {
+      this.#start();
+      return;
+    }
+    this.#isRunning = false;
+    this.#releaseWaiters();
+  }
+
+  #releaseWaiters(): void {
+    const waiters = this.#idleWaiters;
+    this.#idleWaiters = [];
+    for (const resolve of waiters) resolve();
+  }
+}
+
+interface Pass {
+  readonly revision: number;
+  readonly nextKey: string;
+}

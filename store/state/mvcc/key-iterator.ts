@@ -1,0 +1,80 @@
+// Visits keys as they were at a revision, in order and in slices (store/state/incremental.ts): what reads, compares and deletes have in common.
+import type { KeyRange } from '../../kv.js';
+import { recordAt, type KeyEntry, type KeyIndex, type KeyRecord } from './key-index.js';
+import type { Spent, Steps } from '../incremental.js';
+import { keyText, textRange, type TextRange } from '../../backend/sorted-map.js';
+
+export interface IndexedKeys {
+  readonly index: KeyIndex;
+  /** What one slice may spend. */
+  readonly turnEffort: number;
+}
+
+/** Ends the visits. */
+export const stop = -1;
+
+/** Visits the live keys of a range at a revision, in order. A visit tells its effort, or `stop`. */
+export function* forLive(
+  keys: IndexedKeys,
+  query: KeyRange,
+  revision: number,
+  visit: (entry: KeyEntry, record: KeyRecord) => number,
+  spent: Spent,
+): Steps<void> {
+  if (query.end === undefined || query.end.length === 0) {
+    const entry = keys.index.get(keyText(query.key));
+    const record = entry && liveAt(entry, revision);
+    const more = record !== undefined && entry !== undefined ? visit(entry, record) : 0;
+    // Paid before the next operation, not behind the last one: a read of one key takes one turn.
+    spent.effort += 1 + more;
+    return;
+  }
+  const { start, end } = textRange(query.key, query.end);
+  let next = visitSlice(keys, { start, end }, revision, visit, spent);
+  while (next !== undefined) {
+    spent.effort = 0;
+    yield undefined;
+    next = visitSlice(keys, { start: next, end }, revision, visit, spent);
+  }
+}
+
+/** Gives the key to go on from. */
+function visitSlice(
+  keys: IndexedKeys,
+  range: TextRange,
+  revision: number,
+  visit: (entry: KeyEntry, record: KeyRecord) => number,
+  spent: Spent,
+): string | undefined {
+  let next: string | undefined;
+  let { effort } = spent;
+  keys.index.forRange(range, (entry) => {
+    if (effort >= keys.turnEffort) {
+      next = entry.key;
+      return false;
+    }
+    effort++;
+    const record = liveAt(entry, revision);
+    if (record === undefined) return true;
+    const more = visit(entry, record);
+    effort += more;
+    return more !== stop;
+  });
+  spent.effort = effort;
+  return next;
+}
+
+export function liveRecord(
+  { index }: IndexedKeys,
+  key: Uint8Array,
+  revision: number,
+): KeyRecord | undefined {
+  const entry = index.get(keyText(key));
+  return entry && liveAt(entry, revision);
+}
+
+/** The live record of a key at `revision`. */
+function liveAt(entry: KeyEntry, revision: number): KeyRecord | undefined {
+  const record = recordAt(entry, revision);
+  return record === undefined || record.version === 0 ? undefined : record;
+}

@@ -1,0 +1,188 @@
+// Runs a transaction against the keyspace. Compares (nested ones too) see the state before it and fix which branches
+// run; those are checked wholly before the first write, so a failing txn leaves no trace; then the ops run in order,
+// each seeing the writes before it. In slices (store/state/incremental.ts): nothing else writes until it is done. Static checks: txn-validation.ts.
+import { StoreError } from '../../errors.js';
+import type {
+  Compare,
+  KeyValue,
+  Op,
+  OpResult,
+  PutOp,
+  RangeQuery,
+  RangeResult,
+  Txn,
+  TxnResult,
+} from '../../kv.js';
+import type { KeyRecord } from './key-index.js';
+import type { Keyspace } from './keyspace.js';
+import { forLive, liveRecord, stop } from './key-iterator.js';
+import { checkRevision, collectRange, type KeepsKeyValues } from './range.js';
+import { rowEffort, spend, type Spent, type Steps } from '../incremental.js';
+import { keyText } from '../../backend/sorted-map.js';
+
+export interface TxnContext {
+  readonly keyspace: Keyspace;
+  readonly compactRevision: number;
+  readonly hasLease: (id: bigint) => boolean;
+  /** The revision that counts as the current one: for a txn that writes, its own once it has written. */
+  readonly now: () => number;
+  /** What its ranges read. May throw to end a txn without writes. */
+  readonly keeps?: KeepsKeyValues | undefined;
+}
+
+/** Throws StoreError, and then has changed nothing. The caller seals the revision. */
+export function* txnSteps(context: TxnContext, txn: Txn, spent: Spent): Steps<TxnResult> {
+  const plan = yield* planTxn(context, txn, spent);
+  for (const op of plan.ops) checkPlanned(context, op);
+  return yield* runPlan(context, plan, spent);
+}
+
+type PlainOp = Exclude<Op, { type: 'txn' }>;
+
+/** Which branch runs, and of nested txns in it which. */
+interface Plan {
+  readonly type: 'plan';
+  readonly succeeded: boolean;
+  readonly ops: readonly (PlainOp | Plan)[];
+}
+
+function* planTxn(context: TxnContext, txn: Txn, spent: Spent): Steps<Plan> {
+  let succeeded = true;
+  for (const compare of txn.compare)
+    if (succeeded)
+      succeeded = holdsNow(context, compare, spent) ?? (yield* holds(context, compare, spent));
+  const ops: (PlainOp | Plan)[] = [];
+  for (const op of succeeded ? txn.success : txn.failure)
+    ops.push(op.type === 'txn' ? yield* planTxn(context, op.txn, spent) : op);
+  return { type: 'plan', succeeded, ops };
+}
+
+/** Of one key, while there is room in this turn: most compares are such, and a generator costs more than the look. */
+function holdsNow(
+  { keyspace, now }: TxnContext,
+  compare: Compare,
+  spent: Spent,
+): boolean | undefined {
+  const { key, end, target } = compare;
+  const isOne = end === undefined || end.length === 0;
+  if (!isOne || target === 'value' || spent.effort + 2 >= keyspace.turnEffort) return undefined;
+  const record = liveRecord(keyspace, key, now());
+  spent.effort += record === undefined ? 1 : 2;
+  return holdsFor(keyspace, compare, record ?? noRecord);
+}
+
+function* holds({ keyspace, now }: TxnContext, compare: Compare, spent: Spent): Steps<boolean> {
+  const looked = { isFound: false, isHeld: true };
+  const visit = (_: unknown, record: KeyRecord): number => {
+    looked.isFound = true;
+    looked.isHeld = holdsFor(keyspace, compare, record);
+    if (!looked.isHeld) return stop;
+    return compare.target === 'value' ? rowEffort(record.bytes) : 1;
+  };
+  yield* forLive(keyspace, compare, now(), visit, spent);
+  yield* spend(spent, 0, keyspace.turnEffort);
+  if (looked.isFound) return looked.isHeld;
+  return compare.target !== 'value' && holdsFor(keyspace, compare, noRecord);
+}
+
+const noRecord: KeyRecord = { main: 0, sub: 0, create: 0, version: 0, lease: 0n, bytes: 0 };
+
+function holdsFor(keyspace: Keyspace, compare: Compare, record: KeyRecord): boolean {
+  const order = orderOf(keyspace, compare, record);
+  switch (compare.result) {
+    case 'equal':
+      return order === 0;
+    case 'not-equal':
+      return order !== 0;
+    case 'greater':
+      return order > 0;
+    case 'less':
+      return order < 0;
+  }
+}
+
+function orderOf(keyspace: Keyspace, compare: Compare, record: KeyRecord): number {
+  const isMalformed =
+    compare.target === 'value'
+      ? !ArrayBuffer.isView(compare.value)
+      : compare.target !== 'lease' && typeof compare.number === 'bigint';
+  if (isMalformed) throw new StoreError('malformed-command');
+  switch (compare.target) {
+    case 'version':
+      return record.version - compare.number;
+    case 'create':
+      return record.create - compare.number;
+    case 'mod':
+      return record.main - compare.number;
+    case 'lease':
+      return record.lease === compare.lease ? 0 : record.lease > compare.lease ? 1 : -1;
+    case 'value':
+      return Buffer.compare(keyspace.read(record).value, compare.value);
+  }
+}
+
+function checkPlanned(context: TxnContext, op: PlainOp | Plan): void {
+  if (op.type === 'plan') {
+    for (const inner of op.ops) checkPlanned(context, inner);
+    return;
+  }
+  const { keyspace } = context;
+  if (op.type === 'range') checkRevision(op.revision, context.now(), context.compactRevision);
+  if (op.type !== 'put') return;
+  if ((op.ignoreValue || op.ignoreLease) && !keyspace.current(keyText(op.key)))
+    throw new StoreError('key-not-found');
+  const lease = op.lease ?? 0n;
+  if (lease !== 0n && !context.hasLease(lease)) throw new StoreError('lease-not-found');
+}
+
+function* runPlan(context: TxnContext, plan: Plan, spent: Spent): Steps<TxnResult> {
+  const responses: OpResult[] = [];
+  for (const op of plan.ops) {
+    if (op.type === 'plan') {
+      responses.push({ type: 'txn', ...(yield* runPlan(context, op, spent)) });
+      continue;
+    }
+    responses.push(yield* runOp(context, op, spent));
+    yield* spend(spent, 0, context.keyspace.turnEffort);
+  }
+  return { revision: context.now(), succeeded: plan.succeeded, responses };
+}
+
+function* runOp({ keyspace, now, keeps }: TxnContext, op: PlainOp, spent: Spent): Steps<OpResult> {
+  const collect = (query: RangeQuery): Steps<RangeResult> => {
+    // No need to read what is not kept.
+    const wanted = keeps?.([]) === false ? { ...query, countOnly: true } : query;
+    return collectRange(keyspace, wanted, now(), spent, keeps);
+  };
+  switch (op.type) {
+    case 'put': {
+      const { prevKv } = runPut(keyspace, op, spent);
+      return prevKv && keeps?.([prevKv]) !== false ? { type: 'put', prevKv } : { type: 'put' };
+    }
+    case 'delete': {
+      const range = { key: op.key, ...(op.end && { end: op.end }) };
+      const { kvs: prevKvs } = op.prevKv ? yield* collect(range) : { kvs: [] };
+      return { type: 'delete', deleted: yield* keyspace.deleteRange(op, spent), prevKvs };
+    }
+    case 'range':
+      return { type: 'range', ...(yield* collect(op)) };
+  }
+}
+
+/** Gives back the old value if it is wanted. */
+function runPut(keyspace: Keyspace, op: PutOp, spent: Spent): { prevKv?: KeyValue | undefined } {
+  const needsOld = op.prevKv || op.ignoreValue || op.ignoreLease;
+  const entry = needsOld ? keyspace.current(keyText(op.key)) : undefined;
+  let old: KeyValue | undefined;
+  if (entry !== undefined) {
+    old =
+      op.prevKv || op.ignoreValue
+        ? keyspace.read(entry)
+        : keyspace.readWithoutValue(entry.key, entry);
+  }
+  const value = op.ignoreValue ? (old?.value ?? op.value) : op.value;
+  const lease = op.ignoreLease ? (old?.lease ?? 0n) : (op.lease ?? 0n);
+  keyspace.put(op.key, value, lease);
+  spent.effort += rowEffort(value.length) + (old === undefined ? 0 : rowEffort(old.value.length));
+  return { prevKv: op.prevKv ? old : undefined };
+}

@@ -1,0 +1,59 @@
+// What a row's key held before it (prevKv), looked up for the first watcher that asks and shared with those that ask in the same turn.
+// Recent rows are kept for long, and counted without it.
+import type { WatchEvent } from '../../kv.js';
+import { recordAt } from '../mvcc/key-index.js';
+import type { Keyspace } from '../mvcc/keyspace.js';
+import type { RowEvent } from '../mvcc/recent-revisions.js';
+import { rowEffort } from '../incremental.js';
+
+export interface ReadableState {
+  readonly keyspace: Keyspace;
+  readonly compaction: { readonly revision: number };
+}
+
+const largeBytes = 16 * 1024;
+
+export class PreviousValues {
+  #found: RowEvent[] = [];
+  /** Large ones, for as long as a watcher has them: many may read the same history. */
+  readonly #large = new WeakMap<RowEvent, WeakRef<WatchEvent>>();
+  #effort = 0;
+
+  of(row: RowEvent, state: ReadableState): WatchEvent {
+    if (row.eventWithPrevious) return row.eventWithPrevious;
+    const known = this.#large.get(row)?.deref();
+    if (known !== undefined) return known;
+    if (this.#found.push(row) === 1)
+      void Promise.resolve().then(() => {
+        this.#forget();
+      });
+    const event = this.#find(row, state);
+    const previousBytes = event.prevKv?.value.length ?? 0;
+    if (previousBytes >= largeBytes) this.#large.set(row, new WeakRef(event));
+    return (row.eventWithPrevious = event);
+  }
+
+  /** Of what was looked up since this was asked last (store/state/incremental.ts). */
+  takeEffort(): number {
+    const effort = this.#effort;
+    this.#effort = 0;
+    return effort;
+  }
+
+  #forget(): void {
+    for (const row of this.#found) row.eventWithPrevious = undefined;
+    this.#found = [];
+  }
+
+  #find({ key, event }: RowEvent, { keyspace, compaction }: ReadableState): WatchEvent {
+    const { modRevision, version } = event.kv;
+    const before = modRevision - 1;
+    if ((event.type === 'put' && version === 1) || before < compaction.revision) return event;
+    const entry = keyspace.index.get(key);
+    const record = entry && recordAt(entry, before);
+    if (record === undefined || record.version === 0) return event;
+    const prevKv = keyspace.read(record);
+    this.#effort += rowEffort(prevKv.value.length);
+    return { ...event, prevKv };
+  }
+}

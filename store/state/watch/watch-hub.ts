@@ -1,0 +1,280 @@
+// Carries every sealed revision to the watchers it concerns. Invariant: a watcher sees each revision from its start on
+// exactly once, whole and in order, whether it came live or from history: all moves between the two happen within one
+// turn, at a revision boundary. Slow consumers cost a bounded queue, then nothing until they pull again.
+import { setMaxListeners } from 'node:events';
+import { setImmediate } from 'node:timers';
+import { StoreError } from '../../errors.js';
+import type { WatchEvent, WatchQuery } from '../../kv.js';
+import { IntervalIndex } from './interval-tree.js';
+import type { Keyspace, SealedRevision } from '../mvcc/keyspace.js';
+import { PreviousValues } from './prev-kv-cache.js';
+import type { RowEvent } from '../mvcc/recent-revisions.js';
+import { ReplayedRows } from './replay-cache.js';
+import { parseRowKey, rowKey } from '../mvcc/revision.js';
+import type { Steps } from '../incremental.js';
+import { inRange } from '../../backend/sorted-map.js';
+import type { Tables } from '../../backend/backend.js';
+import { Watcher, type WatcherLimits, type WatcherSource } from './watcher.js';
+
+/** One step of reading history holds the event loop no longer than this allows (a few ms). */
+const replayRowsMax = 2_000;
+const replayBytesMax = 4 * 2 ** 20;
+/** Of finding out whom a row concerns (store/state/incremental.ts), and of going to the next revision. */
+const offerEffort = 6;
+const revisionEffort = 20;
+
+/** What watches are served from. */
+export interface WatchedState {
+  readonly keyspace: Keyspace;
+  readonly tables: Tables;
+  /** Its revision: reads below it are refused. */
+  readonly compaction: { readonly revision: number };
+}
+
+export class WatchHub implements WatcherSource {
+  #state: WatchedState;
+  readonly #limits: WatcherLimits & { readonly watchersMax: number };
+  /** Each with what takes its listener off the caller's signal. */
+  readonly #all = new Map<Watcher, () => void>();
+  readonly #byKey = new Map<string, Set<Watcher>>();
+  readonly #byRange = new IntervalIndex<Watcher>();
+  readonly #awaitingProgress = new Set<Watcher>();
+  readonly #previous = new PreviousValues();
+  readonly #replayed = new ReplayedRows();
+  #progressScheduled = false;
+  /** Some of a revision's rows have been offered: nobody may join for the rest of them. */
+  #isPublishing = false;
+  #isClosed = false;
+
+  constructor(state: WatchedState, limits: WatcherLimits & { readonly watchersMax: number }) {
+    this.#state = state;
+    this.#limits = limits;
+  }
+
+  get revision(): number {
+    return this.#state.keyspace.revision;
+  }
+
+  get watcherCount(): number {
+    return this.#all.size;
+  }
+
+  /** The position is taken now, not at the first pull. */
+  watch(query: WatchQuery, signal: AbortSignal): Watcher {
+    const current = this.#state.keyspace.revision;
+    const watcher = new Watcher(query, query.startRevision || current + 1, this.#limits, this);
+    if (signal.aborted) watcher.end(undefined);
+    else if (this.#isClosed) watcher.end(new StoreError('stopped'));
+    else if (this.#all.size >= this.#limits.watchersMax)
+      watcher.end(new StoreError('too-many-requests'));
+    else {
+      this.#all.set(watcher, endOnAbort(watcher, signal));
+      if (watcher.startRevision > current) this.#sync(watcher);
+    }
+    return watcher;
+  }
+
+  /**
+   * Offers a revision's rows to the watchers they concern, in slices, then calls `seal` and hands them over: in one turn, so
+   * that nobody hears of a revision that cannot be read.
+   */
+  *publish({ revision, rows }: SealedRevision, seal: () => void): Steps<void> {
+    const touched: Watcher[] = [];
+    if (this.#all.size > 0) {
+      this.#isPublishing = true;
+      let effort = 0;
+      for (const row of rows) {
+        if (effort > this.#state.keyspace.turnEffort) {
+          effort = 0;
+          yield undefined;
+        }
+        this.#offer(row, revision, touched);
+        effort += offerEffort + this.#previous.takeEffort();
+      }
+      this.#isPublishing = false;
+    }
+    seal();
+    for (const watcher of touched) watcher.deliver(revision);
+    if (this.#awaitingProgress.size > 0) this.#scheduleProgress();
+  }
+
+  #offer(row: RowEvent, revision: number, touched: Watcher[]): void {
+    const offer = (watcher: Watcher): void => {
+      if (watcher.offer(row, revision)) touched.push(watcher);
+    };
+    this.#byKey.get(row.key)?.forEach(offer);
+    this.#byRange.forKey(row.key, offer);
+  }
+
+  replay(watcher: Watcher): void {
+    const compactRevision = this.#state.compaction.revision;
+    if (watcher.position < Math.max(0, compactRevision)) {
+      watcher.end(new StoreError('compacted', { compactRevision: Math.max(0, compactRevision) }));
+      return;
+    }
+    if (watcher.position >= this.#state.keyspace.recent.first) this.#replayRecent(watcher);
+    else this.#replayTables(watcher);
+    if (watcher.position > this.#state.keyspace.revision) this.#sync(watcher);
+  }
+
+  awaitProgress(watcher: Watcher): void {
+    this.#awaitingProgress.add(watcher);
+    if (watcher.reported < this.#state.keyspace.revision) this.#scheduleProgress();
+  }
+
+  withPrevious(row: RowEvent): WatchEvent {
+    return this.#previous.of(row, this.#state);
+  }
+
+  unsync(watcher: Watcher): void {
+    watcher.isSynced = false;
+    if (watcher.isSingleKey) {
+      const watchers = this.#byKey.get(watcher.range.start);
+      if (watchers?.delete(watcher) && watchers.size === 0) this.#byKey.delete(watcher.range.start);
+    } else this.#byRange.remove(watcher.range, watcher);
+  }
+
+  remove(watcher: Watcher): void {
+    if (watcher.isSynced) this.unsync(watcher);
+    this.#all.get(watcher)?.();
+    this.#all.delete(watcher);
+    this.#awaitingProgress.delete(watcher);
+  }
+
+  /**
+   * A later state has taken the place of this one, and what happened in between was published by nobody: every watch reads
+   * it from there, from its own next revision on (etcd's rule after a snapshot).
+   */
+  install(state: WatchedState): void {
+    const next = this.#state.keyspace.revision + 1;
+    this.#state = state;
+    this.#isPublishing = false;
+    for (const watcher of [...this.#all.keys()]) {
+      watcher.forgetOffered();
+      if (watcher.isSynced) {
+        this.unsync(watcher);
+        watcher.position = Math.max(next, watcher.startRevision);
+      }
+      if (watcher.isWaiting) this.#resume(watcher);
+      else watcher.wake();
+    }
+  }
+
+  /** Reads history for a watcher whose consumer waits, until there is something for it or it is synced again. */
+  #resume(watcher: Watcher): void {
+    if (this.#isClosed || !isBehind(watcher)) return;
+    this.replay(watcher);
+    if (isBehind(watcher)) {
+      setImmediate(() => {
+        this.#resume(watcher);
+      });
+    } else if (this.#awaitingProgress.size > 0) this.#scheduleProgress();
+  }
+
+  /** Every watch ends with 'stopped'. */
+  close(): void {
+    this.#isClosed = true;
+    for (const watcher of [...this.#all.keys()]) watcher.end(new StoreError('stopped'));
+  }
+
+  /** Or not yet: a watcher that is not synced comes again, a turn later. */
+  #sync(watcher: Watcher): void {
+    if (this.#isPublishing) return;
+    watcher.isSynced = true;
+    if (!watcher.isSingleKey) {
+      this.#byRange.add(watcher.range, watcher);
+      return;
+    }
+    const { start } = watcher.range;
+    const watchers = this.#byKey.get(start);
+    if (watchers) watchers.add(watcher);
+    else this.#byKey.set(start, new Set([watcher]));
+  }
+
+  /** A revision too long for one turn stays with the watcher as far as it has come. */
+  #replayRecent(watcher: Watcher): void {
+    const { revision: current, recent, turnEffort } = this.#state.keyspace;
+    this.#previous.takeEffort();
+    for (let effort = 0; watcher.position <= current && watcher.hasRoom; effort += revisionEffort) {
+      const revision = watcher.position;
+      const rows = recent.rows(revision) ?? [];
+      for (let sub = watcher.positionSub; sub < rows.length; sub++) {
+        const row = rows[sub];
+        if (effort > turnEffort) {
+          watcher.positionSub = sub;
+          return;
+        }
+        if (row && inRange(watcher.range, row.key)) watcher.offer(row, revision);
+        effort += offerEffort + this.#previous.takeEffort();
+      }
+      watcher.position++;
+      watcher.positionSub = 0;
+      watcher.deliver(revision);
+    }
+  }
+
+  /** What is older than the recent revisions is in the tables: those leave memory only once committed. */
+  #replayTables(watcher: Watcher): void {
+    const { recent, turnEffort } = this.#state.keyspace;
+    const recentFirst = recent.first;
+    let rowCount = 0;
+    let bytes = 0;
+    let effort = 0;
+    this.#previous.takeEffort();
+    const start = rowKey(watcher.position, watcher.positionSub);
+    for (const row of this.#state.tables.scan('key', start)) {
+      const { main, sub } = parseRowKey(row.key);
+      if (main > watcher.position) {
+        watcher.deliver(watcher.position);
+        watcher.position = Math.min(main, recentFirst);
+        watcher.positionSub = 0;
+        const isFull = rowCount >= replayRowsMax || bytes >= replayBytesMax || effort > turnEffort;
+        const isEnough = isFull || !watcher.hasRoom;
+        if (main >= recentFirst || isEnough) return;
+      } else if (
+        rowCount >= 2 * replayRowsMax ||
+        bytes >= 2 * replayBytesMax ||
+        effort > 2 * turnEffort
+      ) {
+        // A revision too long for one turn: the watcher keeps what it has of it.
+        watcher.positionSub = sub;
+        return;
+      }
+      rowCount++;
+      bytes += row.value.length;
+      const event = this.#replayed.eventOf(row);
+      if (inRange(watcher.range, event.key)) watcher.offer(event, main);
+      effort += this.#previous.takeEffort();
+    }
+    watcher.deliver(watcher.position);
+    watcher.position = recentFirst;
+    watcher.positionSub = 0;
+  }
+
+  #scheduleProgress(): void {
+    if (this.#progressScheduled) return;
+    this.#progressScheduled = true;
+    // After this turn's writes: a burst of revisions makes one mark.
+    setImmediate(() => {
+      this.#progressScheduled = false;
+      const revision = this.#state.keyspace.revision;
+      for (const watcher of this.#awaitingProgress) {
+        if (watcher.isSynced) watcher.reportProgress(revision);
+        if (!watcher.isWaiting) this.#awaitingProgress.delete(watcher);
+      }
+    });
+  }
+}
+
+const isBehind = (watcher: Watcher): boolean => watcher.isWaiting && !watcher.isSynced;
+
+function endOnAbort(watcher: Watcher, signal: AbortSignal): () => void {
+  const abort = (): void => {
+    watcher.end(undefined);
+  };
+  setMaxListeners(0, signal); // many watches may share one signal; that is no leak
+  signal.addEventListener('abort', abort, { once: true });
+  return () => {
+    signal.removeEventListener('abort', abort);
+  };
+}

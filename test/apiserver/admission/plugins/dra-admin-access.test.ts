@@ -1,0 +1,109 @@
+// Claims that ask for devices as an administrator.
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { testCluster } from '../../../../apiserver/testing/index.js';
+
+const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
+
+const apiVersion = 'resource.k8s.io/v1';
+const metadata = { name: 'a', namespace: 'default' };
+const request = (name: string, more: object = {}) => ({
+  name,
+  exactly: { deviceClassName: 'example.com', ...more },
+});
+const claim = (...requests: object[]) => ({
+  ...{ apiVersion, kind: 'ResourceClaim', metadata },
+  spec: { devices: { requests } },
+});
+const refusedAt = (field: string) => ({
+  code: 422,
+  message: expect.stringContaining(
+    `${field}.adminAccess: Forbidden: admin access to devices requires the \`resource.kubernetes.io/admin-access: true\` label on the containing namespace`,
+  ),
+});
+
+it('are for namespaces whose label allows it', async () => {
+  const admin = cluster.client();
+  const asking = claim(request('a'), request('b', { adminAccess: true }));
+  const template = { ...asking, kind: 'ResourceClaimTemplate', spec: { spec: asking.spec } };
+  for (const object of [asking, template])
+    await expect(admin.create(object)).rejects.toMatchObject(refusedAt('spec.devices.requests[1]'));
+  const plain = await admin.create(claim(request('a')));
+  const device = { request: 'a', driver: 'example.com', pool: 'p', device: 'd', adminAccess: true };
+  const given = { status: { allocation: { devices: { results: [device] } } } };
+  const status = admin.subresource(plain, 'status');
+  await expect(status.patch(given)).rejects.toMatchObject(
+    refusedAt('status.allocation.devices.results[0]'),
+  );
+  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } };
+  const label = (value: string | null) =>
+    admin.patch(namespace, {
+      metadata: { labels: { 'resource.kubernetes.io/admin-access': value } },
+    });
+  await label('true');
+  expect(await status.patch(given)).toBeDefined();
+  expect(await admin.create(template)).toBeDefined();
+  // What was given stays.
+  await label(null);
+  const used = { status: { reservedFor: [{ resource: 'pods', name: 'x', uid: '1' }] } };
+  expect(await status.patch(used)).toBeDefined();
+});
+
+it('cannot be had by a change of a claim, or by saying that it was given', async () => {
+  const admin = cluster.client();
+  const result = { request: 'a', driver: 'example.com', pool: 'p', device: 'd' };
+  const allocation = { devices: { results: [{ ...result, adminAccess: true }] } };
+  const plain = await admin.create({ ...claim(request('a')), status: { allocation } });
+  expect(plain['status']).toEqual({});
+  expect((await admin.patch(plain, { status: { allocation } }))['status']).toEqual({});
+  const asking = claim(request('a', { adminAccess: true }));
+  const immutable = { code: 422, message: expect.stringMatching(/spec: .*: field is immutable$/) };
+  await expect(admin.patch(plain, { spec: asking.spec })).rejects.toMatchObject(immutable);
+  const kind = 'ResourceClaimTemplate';
+  const spec = { spec: plain['spec'] };
+  const template = await admin.create({ apiVersion, kind, metadata, spec });
+  await expect(admin.patch(template, { spec: { spec: asking.spec } })).rejects.toMatchObject(
+    immutable,
+  );
+});
+
+it('a claim keeps its devices as long as somebody uses them', async () => {
+  const admin = cluster.client();
+  const status = admin.subresource(await admin.create(claim(request('a'))), 'status');
+  const given = (device: string, name = 'a') => ({
+    allocation: { devices: { results: [{ request: name, driver: 'x.y', pool: 'p', device }] } },
+  });
+  const reservedFor = [{ resource: 'pods', name: 'x', uid: '1' }];
+  const refused = (change: object, why: string) =>
+    expect(status.patch({ status: change })).rejects.toMatchObject({
+      code: 422,
+      message: expect.stringContaining(why),
+    });
+  const unused = 'status.reservedFor: Forbidden: may not be specified when `allocated` is not set';
+  await refused({ reservedFor }, unused);
+  await refused(given('d', 'b'), 'must be the name of a request in the claim');
+  await status.patch({ status: { ...given('d'), reservedFor } });
+  await refused(given('e'), 'status.allocation: Invalid value');
+  await refused({ allocation: null }, unused);
+  await status.patch({ status: { allocation: null, reservedFor: null } });
+});
+
+it('what a driver says of a device is forgotten when that is taken back', async () => {
+  const admin = cluster.client();
+  const status = admin.subresource(await admin.create(claim(request('a'))), 'status');
+  const device = (name: string) => ({ driver: 'x.y', pool: 'p', device: name });
+  const given = (...names: string[]) => ({
+    allocation: { devices: { results: names.map((name) => ({ request: 'a', ...device(name) })) } },
+  });
+  const devices = [device('d')];
+  const refused = {
+    code: 422,
+    message: expect.stringMatching(
+      /status\.devices\[0\]: .*: must be an allocated device in the claim$/,
+    ),
+  };
+  await expect(status.patch({ status: { devices } })).rejects.toMatchObject(refused);
+  await status.patch({ status: { ...given('d', 'e'), devices } });
+  const free = await status.patch({ status: { allocation: null } });
+  expect(free['status']).toEqual({});
+  await expect(status.patch({ status: { ...given('e'), devices } })).rejects.toMatchObject(refused);
+});

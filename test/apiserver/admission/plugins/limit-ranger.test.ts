@@ -1,0 +1,118 @@
+// What LimitRanges fill in and refuse: the answers are those of a real kube-apiserver.
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { testCluster } from '../../../../apiserver/testing/index.js';
+
+const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
+
+const range = (limit: object) => ({
+  apiVersion: 'v1',
+  kind: 'LimitRange',
+  metadata: { name: 'limits' },
+  spec: { limits: [limit] },
+});
+const container = (requests?: object, limits?: object) => ({
+  name: 'main',
+  image: 'nginx',
+  resources: { requests, limits },
+});
+const pod = (...containers: object[]) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'p' },
+  spec: { containers },
+});
+const claim = (storage: string) => ({
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  metadata: { name: 'p' },
+  spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } },
+});
+
+it('fills in what a container does not say, and says so', async () => {
+  const client = cluster.client();
+  const defaults = { default: { cpu: '500m', memory: '1Gi' }, defaultRequest: { cpu: '100m' } };
+  await client.create(range({ type: 'Container', ...defaults }));
+  const made = await client.create(pod(container({ memory: '1Mi' }, { cpu: '200m' })));
+  expect(made).toMatchObject({
+    metadata: {
+      annotations: {
+        'kubernetes.io/limit-ranger': 'LimitRanger plugin set: memory limit for container main',
+      },
+    },
+    spec: {
+      containers: [
+        {
+          resources: {
+            requests: { cpu: '200m', memory: '1Mi' },
+            limits: { cpu: '200m', memory: '1Gi' },
+          },
+        },
+      ],
+    },
+  });
+});
+
+it('a Pod that speaks for itself asks for what its containers have been given', async () => {
+  const client = cluster.client();
+  await client.create(range({ type: 'Container', default: { memory: '1Gi' } }));
+  const one = pod(container());
+  const made = await client.create({
+    ...one,
+    spec: { ...one.spec, resources: { limits: { cpu: '1' } } },
+  });
+  expect(made).toMatchObject({ spec: { resources: { requests: { cpu: '1', memory: '1Gi' } } } });
+});
+
+it.each<[object, object, string | undefined]>([
+  [
+    { type: 'Container', min: { cpu: '100m' } },
+    pod(container({ cpu: '50m' })),
+    'minimum cpu usage per Container is 100m, but request is 50m',
+  ],
+  [
+    { type: 'Container', max: { cpu: '1' } },
+    pod(container({ cpu: '1' }, { cpu: '2' })),
+    'maximum cpu usage per Container is 1, but limit is 2',
+  ],
+  [
+    { type: 'Container', maxLimitRequestRatio: { memory: '2' } },
+    pod(container({ memory: '1Gi' }, { memory: '3Gi' })),
+    'memory max limit to request ratio per Container is 2, but provided ratio is 3.000000',
+  ],
+  [
+    { type: 'Pod', max: { memory: '1Gi' } },
+    pod(container({}, { memory: '1Gi' }), { ...container({}, { memory: '1Gi' }), name: 'other' }),
+    'maximum memory usage per Pod is 1Gi, but limit is 2Gi',
+  ],
+  [{ type: 'Pod', max: { memory: '1Gi' } }, pod(container({}, { memory: '1Gi' })), undefined],
+  [
+    { type: 'PersistentVolumeClaim', min: { storage: '1Gi' } },
+    claim('1Mi'),
+    'minimum storage usage per PersistentVolumeClaim is 1Gi, but request is 1Mi',
+  ],
+  // Claims have no limits to compare with.
+  [
+    {
+      type: 'PersistentVolumeClaim',
+      min: { storage: '1Gi' },
+      maxLimitRequestRatio: { storage: '2' },
+    },
+    claim('1Gi'),
+    undefined,
+  ],
+  [
+    { type: 'Pod', max: { memory: '1Gi' } },
+    pod(container({}, { memory: '1G' }), { ...container({}, { memory: '1Gi' }), name: 'other' }),
+    'maximum memory usage per Pod is 1Gi, but limit is 2073741824',
+  ],
+])('%j', async (limit, object, refused) => {
+  const client = cluster.client();
+  await client.create(range(limit));
+  const made = client.create(object);
+  if (refused === undefined) await made;
+  else
+    await expect(made).rejects.toMatchObject({
+      code: 403,
+      message: expect.stringMatching(new RegExp(`^\\w+ "p" is forbidden: ${refused}$`)),
+    });
+});

@@ -1,0 +1,88 @@
+// Policies may tell what is in their params: who writes one must be allowed to read them.
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { testCluster } from '../../../../apiserver/testing/index.js';
+
+const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
+
+const rbac = 'rbac.authorization.k8s.io';
+const roles = { apiVersion: `${rbac}/v1`, kind: 'ClusterRole' };
+const bindings = { apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding' };
+const eve = { kind: 'User', apiGroup: rbac, name: 'eve' };
+
+/** Eve may do that, everywhere. */
+async function allow(name: string, ...rules: object[]): Promise<void> {
+  const admin = cluster.client();
+  await admin.create({ ...roles, metadata: { name }, rules });
+  const roleRef = { apiGroup: rbac, kind: 'ClusterRole', name };
+  await admin.create({ ...bindings, metadata: { name }, roleRef, subjects: [eve] });
+}
+
+const refusedField = (field: string, why: string) => ({
+  code: 422,
+  reason: 'Invalid',
+  message: expect.stringContaining(
+    `${field}: Forbidden: user &{eve  [system:authenticated] map[]} ${why}`,
+  ),
+});
+
+it.each(['Validating', 'Mutating'])(
+  'who writes a %sAdmissionPolicy must be allowed to read its params',
+  async (sort) => {
+    const admission = { apiVersion: 'admissionregistration.k8s.io/v1' };
+    const rule = { apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'] };
+    const change = {
+      patchType: 'ApplyConfiguration',
+      applyConfiguration: { expression: 'Object{}' },
+    };
+    const policy = (kind: string) => ({
+      ...{ ...admission, kind: `${sort}AdmissionPolicy`, metadata: { name: 'p' } },
+      spec: {
+        paramKind: { apiVersion: 'v1', kind },
+        matchConstraints: { resourceRules: [{ ...rule, operations: ['CREATE'] }] },
+        ...(sort === 'Validating'
+          ? { validations: [{ expression: 'false', messageExpression: 'string(params.data.a)' }] }
+          : { mutations: [change], reinvocationPolicy: 'Never' }),
+      },
+    });
+    const binding = (paramRef: object) => ({
+      ...{ ...admission, kind: `${sort}AdmissionPolicyBinding`, metadata: { name: 'b' } },
+      spec: {
+        policyName: 'p',
+        paramRef: { ...paramRef, parameterNotFoundAction: 'Deny' },
+        ...(sort === 'Validating' && { validationActions: ['Deny'] }),
+      },
+    });
+    await allow(
+      'policies',
+      { apiGroups: ['admissionregistration.k8s.io'], resources: ['*'], verbs: ['*'] },
+      { apiGroups: [''], resources: ['configmaps'], verbs: ['get'] },
+    );
+    const client = cluster.client('eve');
+    const all = 'must have "get" permission on all objects of the referenced paramKind';
+    const secrets = refusedField('spec.paramKind', `${all} (kind=Secret, apiVersion=v1)`);
+    await expect(client.create(policy('Secret'))).rejects.toMatchObject(secrets);
+    await client.create(policy('ConfigMap'));
+    const toSecrets = { spec: { paramKind: { kind: 'Secret' } } };
+    await expect(client.patch(policy('Secret'), toSecrets)).rejects.toMatchObject(secrets);
+    await cluster.client().patch(policy('Secret'), toSecrets);
+    const named = binding({ name: 'a', namespace: 'kube-system' });
+    const refused = (verb: string) =>
+      refusedField(
+        'spec.paramRef',
+        `does not have "${verb}" permission on the object referenced by paramRef`,
+      );
+    await expect(client.create(named)).rejects.toMatchObject(refused('get'));
+    const chosen = binding({ selector: { matchLabels: { a: 'b' } } });
+    await expect(client.create(chosen)).rejects.toMatchObject(refused('list'));
+    // What is there already may be kept, and read rights for the one object are enough.
+    const labels = { metadata: { labels: { a: 'b' } } };
+    expect(await client.patch(policy('Secret'), labels)).toBeDefined();
+    await allow('one', {
+      apiGroups: [''],
+      resources: ['secrets'],
+      verbs: ['get'],
+      resourceNames: ['a'],
+    });
+    expect(await client.create(named)).toBeDefined();
+  },
+);

@@ -1,0 +1,84 @@
+// Who may write to resourceclaims/status, and which part of it.
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { testCluster } from '../../../../apiserver/testing/index.js';
+import { ApiClient } from '../../../support/api-client.js';
+
+const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
+
+const rbac = 'rbac.authorization.k8s.io';
+const metadata = { name: 'a', namespace: 'default' };
+const claim = {
+  ...{ apiVersion: 'resource.k8s.io/v1', kind: 'ResourceClaim', metadata },
+  spec: { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'x.y' } }] } },
+};
+const device = { driver: 'x.y', pool: 'p', device: 'd' };
+const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['n1'] }];
+const allocation = {
+  devices: { results: [{ request: 'r', ...device }] },
+  nodeSelector: { nodeSelectorTerms: [{ matchFields }] },
+};
+const devices = [{ ...device, data: { a: 1 } }];
+
+/** Beside the right to the status. */
+const give = async (user: string, ...rules: object[]): Promise<void> => {
+  const admin = cluster.client();
+  const about = { apiVersion: `${rbac}/v1`, metadata: { name: user.replaceAll(':', '.') } };
+  const apiGroups = ['resource.k8s.io'];
+  const status = { resources: ['resourceclaims/status'], verbs: ['patch'] };
+  await admin.create({
+    ...{ ...about, kind: 'ClusterRole' },
+    rules: [status, ...rules].map((rule) => ({ apiGroups, ...rule })),
+  });
+  await admin.create({
+    ...{ ...about, kind: 'ClusterRoleBinding' },
+    roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: about.metadata.name },
+    subjects: [{ kind: 'User', apiGroup: rbac, name: user }],
+  });
+};
+const write = (user: string, status: object) =>
+  cluster.client(user).subresource(claim, 'status').patch({ status });
+const refused = (why: string) => ({ code: 422, message: expect.stringContaining(why) });
+
+it('who gives devices needs the right to bind', async () => {
+  await cluster.client().create(claim);
+  await give('anna');
+  await give('otto', { resources: ['resourceclaims/binding'], verbs: ['patch'] });
+  await expect(write('anna', { allocation })).rejects.toMatchObject(
+    refused(
+      'status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="patch" permission: resourceclaims.resource.k8s.io is forbidden: User "anna" cannot patch resource "resourceclaims/binding" in API group "resource.k8s.io" at the cluster scope',
+    ),
+  );
+  await write('otto', { allocation });
+  await expect(write('otto', { devices })).rejects.toMatchObject(refused('status.devices'));
+});
+
+it('who tells of devices needs the right to their driver, at their node or everywhere', async () => {
+  const admin = cluster.client();
+  await admin.create(claim);
+  await admin.subresource(claim, 'status').patch({ status: { allocation } });
+  const driver = { resources: ['resourceclaims/driver'] };
+  const account = 'system:serviceaccount:default:driver';
+  await give('anna', { ...driver, verbs: ['arbitrary-node:patch'], resourceNames: ['other'] });
+  await give('otto', { ...driver, verbs: ['arbitrary-node:patch'], resourceNames: ['x.y'] });
+  await give(account, { ...driver, verbs: ['associated-node:patch'], resourceNames: ['x.y'] });
+  await expect(write('anna', { devices })).rejects.toMatchObject(
+    refused(
+      'status.devices: Forbidden: changing status.devices requires resource="resourceclaims/driver", verb="[arbitrary-node:patch]" permission: resourceclaims.resource.k8s.io "x.y" is forbidden: User "anna" cannot arbitrary-node:patch resource "resourceclaims/driver" in API group "resource.k8s.io" in the namespace "default"',
+    ),
+  );
+  await write('otto', { devices });
+  await expect(write('anna', { devices: null })).rejects.toMatchObject(refused('status.devices'));
+  const api = await ApiClient.fromKubeconfig(cluster.url, cluster.kubeconfigPath);
+  const writeAt = async (node: string): Promise<unknown> => {
+    const headers = {
+      'Content-Type': 'application/merge-patch+json',
+      'Impersonate-User': account,
+      'Impersonate-Extra-Authentication.kubernetes.io%2Fnode-name': node,
+    };
+    const path = '/apis/resource.k8s.io/v1/namespaces/default/resourceclaims/a/status';
+    return (await api.send('PATCH', path, { status: { devices: null } }, { headers })).json;
+  };
+  expect(await writeAt('n2')).toMatchObject(refused('verb="[arbitrary-node:patch]"'));
+  expect(await writeAt('n1')).toMatchObject({ kind: 'ResourceClaim' });
+  api.close();
+});

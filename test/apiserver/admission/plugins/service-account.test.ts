@@ -1,0 +1,264 @@
+// Pods run as service accounts: which one, what of it their containers get, and who is refused.
+import { beforeAll, afterAll, describe, expect, it } from '@jest/globals';
+import { startCluster, type Cluster, type KubeObject } from '../../../../apiserver/index.js';
+import { turnsUntil } from '../../rest/turns.js';
+
+let cluster: Cluster;
+beforeAll(async () => {
+  cluster = await startCluster();
+  const accounts = { yes: true, no: false, unsaid: undefined };
+  for (const [name, automountServiceAccountToken] of Object.entries(accounts))
+    await cluster.client().create({ ...account(name), automountServiceAccountToken });
+});
+afterAll(() => cluster.stop());
+
+const account = (name: string) => ({
+  apiVersion: 'v1',
+  kind: 'ServiceAccount',
+  metadata: { name },
+});
+
+interface Mount {
+  readonly name: string;
+  readonly mountPath: string;
+}
+interface PodSpec {
+  readonly serviceAccountName: string;
+  readonly serviceAccount: string;
+  readonly volumes?: { name: string }[];
+  readonly containers: { volumeMounts?: Mount[] }[];
+  readonly initContainers?: { volumeMounts?: Mount[] }[];
+  readonly imagePullSecrets?: object[];
+}
+
+const folder = '/var/run/secrets/kubernetes.io/serviceaccount';
+let pods = 0;
+async function create(spec: object = {}, metadata: object = {}): Promise<PodSpec> {
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: `p${++pods}`, ...metadata },
+    spec: { containers: [{ name: 'c', image: 'i' }], ...spec },
+  };
+  return (await cluster.client().create<KubeObject>(pod))['spec'] as unknown as PodSpec;
+}
+
+describe('a Pod', () => {
+  it('is the account `default`, whose token its containers find in a volume', async () => {
+    const spec = await create({ initContainers: [{ name: 'first', image: 'i' }] });
+    expect(spec).toMatchObject({ serviceAccountName: 'default', serviceAccount: 'default' });
+    const [volume] = spec.volumes ?? [];
+    expect(volume?.name).toMatch(/^kube-api-access-[a-z0-9]{5}$/);
+    expect(volume).toEqual({
+      name: volume?.name,
+      projected: {
+        defaultMode: 420,
+        sources: [
+          { serviceAccountToken: { expirationSeconds: 3607, path: 'token' } },
+          { configMap: { items: [{ key: 'ca.crt', path: 'ca.crt' }], name: 'kube-root-ca.crt' } },
+          {
+            downwardAPI: {
+              items: [
+                {
+                  fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' },
+                  path: 'namespace',
+                },
+              ],
+            },
+          },
+        ],
+      },
+    });
+    const mount = { name: volume?.name, mountPath: folder, readOnly: true };
+    for (const { volumeMounts } of [...spec.containers, ...(spec.initContainers ?? [])])
+      expect(volumeMounts).toEqual([mount]);
+  });
+
+  it('gets a token when it says so, or else its account does, or nobody says anything', async () => {
+    const mounted: string[] = [];
+    for (const serviceAccountName of ['yes', 'no', 'unsaid']) {
+      for (const automountServiceAccountToken of [true, false, undefined]) {
+        const spec = await create({ serviceAccountName, automountServiceAccountToken });
+        const isMounted = (spec.volumes ?? []).length === 1;
+        if (isMounted) mounted.push(`${serviceAccountName} ${automountServiceAccountToken}`);
+      }
+    }
+    expect(mounted).toEqual([
+      'yes true',
+      'yes undefined',
+      'no true',
+      'unsaid true',
+      'unsaid undefined',
+    ]);
+  });
+
+  it('keeps what it has mounted there itself', async () => {
+    const own = { name: 'own', mountPath: folder };
+    const containers = [{ name: 'c', image: 'i', volumeMounts: [own] }];
+    const volumes = [{ name: 'own', emptyDir: {} }];
+    const spec = await create({ containers, volumes });
+    expect(spec.volumes).toEqual(volumes);
+    expect(spec.containers[0]?.volumeMounts).toEqual([own]);
+  });
+
+  it('takes over the imagePullSecrets of its account, unless it has its own', async () => {
+    const imagePullSecrets = [{ name: 'registry' }];
+    await cluster.client().create({ ...account('puller'), imagePullSecrets });
+    const serviceAccountName = 'puller';
+    expect((await create({ serviceAccountName })).imagePullSecrets).toEqual(imagePullSecrets);
+    const own = [{ name: 'own' }];
+    const spec = await create({ serviceAccountName, imagePullSecrets: own });
+    expect(spec.imagePullSecrets).toEqual(own);
+  });
+
+  it('is refused as an account that does not exist, and as a kubelet’s own with one', async () => {
+    await expect(create({ serviceAccountName: 'nobody' }, { name: 'p' })).rejects.toMatchObject({
+      code: 403,
+      message:
+        'pods "p" is forbidden: error looking up service account default/nobody: serviceaccount "nobody" not found',
+    });
+    const annotations = { 'kubernetes.io/config.mirror': 'x' };
+    const mirror = create({ serviceAccountName: 'default' }, { name: 'm', annotations });
+    await expect(mirror).rejects.toMatchObject({
+      message: 'pods "m" is forbidden: a mirror pod may not reference service accounts',
+    });
+  });
+
+  it('gets its token in a volume that it has for that', async () => {
+    const volumes = [{ name: 'kube-api-access-own', emptyDir: {} }];
+    const mounted = {
+      name: 'a',
+      image: 'i',
+      volumeMounts: [{ name: volumes[0]?.name, mountPath: folder }],
+    };
+    const spec = await create({ containers: [mounted, { name: 'b', image: 'i' }], volumes });
+    expect(spec.volumes).toEqual(volumes);
+    const mount = { name: 'kube-api-access-own', mountPath: folder, readOnly: true };
+    expect(spec.containers[1]?.volumeMounts).toEqual([mount]);
+  });
+
+  it('uses the Secrets of its account alone, where this says so', async () => {
+    const annotations = { 'kubernetes.io/enforce-mountable-secrets': 'true' };
+    const metadata = { name: 'strict', annotations };
+    await cluster.client().create({ ...account('strict'), metadata, secrets: [{ name: 'own' }] });
+    const using = (name: string) => ({
+      ...{ name: 'c', image: 'i' },
+      env: [{ name: 'E', valueFrom: { secretKeyRef: { name, key: 'k' } } }],
+    });
+    const serviceAccountName = 'strict';
+    await create({ serviceAccountName, containers: [using('own')] }, { name: 'strict' });
+    const why = (who: string): string =>
+      `${who} c with envVar E referencing secret.secretName="other" is not allowed because service account strict does not reference that secret`;
+    await expect(
+      create({ serviceAccountName, containers: [using('other')] }, { name: 'p' }),
+    ).rejects.toMatchObject({
+      code: 403,
+      message: `pods "p" is forbidden: ${why('container')}`,
+    });
+    const running = { apiVersion: 'v1', kind: 'Pod', name: 'strict', namespace: 'default' };
+    const added = { ...using('other'), name: 'added' };
+    await expect(
+      cluster
+        .client()
+        .subresource(running, 'ephemeralcontainers')
+        .patch({ spec: { ephemeralContainers: [added] } }),
+    ).rejects.toMatchObject({
+      code: 500,
+      message: why('ephemeral container').replace(' c ', ' added '),
+    });
+  });
+
+  it('may come right after its namespace', async () => {
+    const admin = cluster.client();
+    await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fresh' } });
+    expect(await create({}, { namespace: 'fresh' })).toMatchObject({
+      serviceAccountName: 'default',
+    });
+  });
+
+  it('must name an account in the end, whoever takes it away each time', async () => {
+    const admin = cluster.client();
+    const admission = 'admissionregistration.k8s.io/v1';
+    await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'changed' } });
+    const steps = ['serviceAccountName', 'serviceAccount'].map(
+      (field) => `JSONPatch{op: 'remove', path: '/spec/${field}'}`,
+    );
+    const rule = { apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] };
+    const namespaceSelector = { matchLabels: { 'kubernetes.io/metadata.name': 'changed' } };
+    await admin.create({
+      ...{ apiVersion: admission, kind: 'MutatingAdmissionPolicy', metadata: { name: 'p' } },
+      spec: {
+        reinvocationPolicy: 'IfNeeded',
+        matchConstraints: {
+          namespaceSelector,
+          resourceRules: [{ ...rule, operations: ['CREATE'] }],
+        },
+        mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression: `[${steps.join(', ')}]` } }],
+      },
+    });
+    await admin.create({
+      ...{ apiVersion: admission, kind: 'MutatingAdmissionPolicyBinding', metadata: { name: 'p' } },
+      spec: { policyName: 'p' },
+    });
+    const spec = { automountServiceAccountToken: false };
+    await expect(create(spec, { name: 'p', namespace: 'changed' })).rejects.toMatchObject({
+      code: 403,
+      message: 'pods "p" is forbidden: no service account specified for pod changed/p',
+    });
+  });
+});
+
+it('a Pod waits a moment for the account `default`, and for no other', async () => {
+  const bare = await startCluster({ controllers: ['*', '-serviceaccount-controller'] });
+  try {
+    const client = bare.client();
+    const pod = (name: string, spec: object = {}) =>
+      client.create<KubeObject>({
+        ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name } },
+        spec: { containers: [{ name: 'c', image: 'i' }], ...spec },
+      });
+    const early = pod('early');
+    await expect(pod('other', { serviceAccountName: 'other' })).rejects.toThrow(
+      'error looking up service account default/other: serviceaccount "other" not found',
+    );
+    await client.create(account('default'));
+    expect(await early).toMatchObject({ spec: { serviceAccountName: 'default' } });
+  } finally {
+    await bare.stop();
+  }
+});
+
+describe('a Pod that a kubelet runs by itself', () => {
+  const annotations = { 'kubernetes.io/config.mirror': 'x' };
+  const mirror = (spec: object) => create({ nodeName: 'n', ...spec }, { name: 'm', annotations });
+  const volume = (source: object) => ({ volumes: [{ name: 'v', ...source }] });
+
+  it('is given nothing', async () => {
+    const spec = await create({ nodeName: 'n' }, { annotations });
+    expect(spec).not.toHaveProperty('serviceAccountName');
+    expect(spec).not.toHaveProperty('volumes');
+  });
+
+  it.each([
+    ['reference service accounts', { serviceAccount: 'default' }],
+    ['reference secrets', volume({ secret: { secretName: 's' } })],
+    [
+      'use ServiceAccountToken volume projections',
+      volume({ projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } }),
+    ],
+  ])('may not %s', async (what, spec) => {
+    await expect(mirror(spec)).rejects.toMatchObject({
+      code: 403,
+      message: `pods "m" is forbidden: a mirror pod may not ${what}`,
+    });
+  });
+});
+
+it('Pods of an account with thousands of Secrets take many turns', async () => {
+  const imagePullSecrets = Array.from({ length: 10_000 }, (_, index) => ({ name: `s${index}` }));
+  await cluster.client().create({ ...account('rich'), imagePullSecrets });
+  const turnsOf = (serviceAccountName: string): Promise<number> =>
+    turnsUntil(Promise.all(Array.from({ length: 10 }, () => create({ serviceAccountName }))));
+  const small = await turnsOf('yes');
+  expect((await turnsOf('rich')) - small).toBeGreaterThanOrEqual(50);
+});

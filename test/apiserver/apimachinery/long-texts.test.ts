@@ -1,0 +1,81 @@
+// Texts that clients choose are read in one pass. With an expression that goes back, each of these takes from minutes
+// to centuries.
+import { describe, expect, it } from '@jest/globals';
+import { isIp } from '../../../apiserver/apimachinery/ip.js';
+import { goDuration } from '../../../apiserver/apimachinery/duration.js';
+import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
+import { pemBlocks } from '../../../apiserver/apimachinery/pem.js';
+import { parseFieldSelector } from '../../../apiserver/apimachinery/selectors/field-selector.js';
+import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { certificateProblem } from '../../../apiserver/kinds/validation/certificate-data.js';
+import { variableRefs } from '../../../apiserver/kinds/core/pod/downward-api.js';
+import { sharedSources } from '../../../apiserver/kinds/core/pod/volume-sources.js';
+import { Place } from '../../../apiserver/kinds/validation/validation-context.js';
+import { JsonValues } from '../../../store/etcd-server/http/json-stream-splitter.js';
+
+const longest = 1_000_000;
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+
+describe('a text of a megabyte', () => {
+  it('that begins like a duration is none', () => {
+    expect(goDuration(`${'1'.repeat(longest)}x`)).toBeUndefined();
+    expect(goDuration('0h'.repeat(longest / 2))).toBeUndefined();
+    expect(goDuration('1.5h30m.5s')).toBe(5_400_500 + 1_800_000);
+  });
+
+  it('of groups and colons is no address', () => {
+    expect(isIp('1:'.repeat(longest / 2))).toHaveLength(1);
+    expect(isIp('0000:0000:0000:0000:0000:1111:255.255.255.255')).toEqual([]);
+  });
+
+  it('full of PEM heads holds no certificate', () => {
+    const heads = '-----BEGIN CERTIFICATE-----\n'.repeat(longest / 28);
+    expect([...pemBlocks(heads)]).toEqual([]);
+    expect(certificateProblem(base64(heads))).toContain('at least one CERTIFICATE');
+    expect([...pemBlocks(`${heads}AAAA\n-----END CERTIFICATE-----`)]).toHaveLength(1);
+  });
+
+  it('full of brackets is no field', () => {
+    const at = new Place(undefined);
+    const fieldPath = `metadata.labels${"['".repeat(longest / 2)}`;
+    variableRefs.fieldRef({ apiVersion: 'v1', fieldPath }, at);
+    expect(at.errors).toHaveLength(1);
+  });
+
+  it("full of initiators' beginnings is no initiator", () => {
+    const at = new Place(undefined, 'iscsi');
+    const iqn = 'iqn.2001-04.'.repeat(longest / 12);
+    sharedSources.iscsi({ targetPortal: 'a', iqn, lun: 0 }, at);
+    expect(at.errors.map(({ field }) => field)).toEqual(['iscsi.iqn']);
+  });
+
+  it('of quotes and backslashes is no JSON', () => {
+    const values = new JsonValues(2 * longest);
+    values.push(Buffer.from(`1234567890123456 "${'\\"'.repeat(longest / 2)}\\`));
+    expect(() => values.end()).toThrow('invalid JSON');
+  });
+
+  it('of blanks is an empty list, and a place in an error', () => {
+    const blanks = ' \n\r\t'.repeat(longest / 4);
+    const doubled: string[] = [];
+    const onDuplicate = (path: string): number => doubled.push(path);
+    expect(parseJson(`[${blanks}]`, { onDuplicate })).toEqual([]);
+    expect(() => parseJson(`[1${blanks}2]`, { onDuplicate })).toThrow(
+      "invalid character '2' after array element",
+    );
+  });
+
+  it('of lists in a list is read whole, each item in its place', () => {
+    const many = '[1],'.repeat(longest / 4);
+    const told: string[] = [];
+    const onDuplicate = (path: string): number => told.push(path);
+    const text = `[${many}[{"a":1,"a":2}],[1,{"b":1,"b":2}]]`;
+    expect(parseJson(text, { onDuplicate })).toHaveLength(longest / 4 + 2);
+    expect(told).toEqual(['[250000][0].a', '[250001][1].b']);
+  });
+
+  it('is no selector', () => {
+    expect(() => parseFieldSelector('!'.repeat(longest))).toThrow('invalid selector');
+    expect(() => parseLabelSelector(`a${' '.repeat(60_000)}b`)).toThrow('unable to parse');
+  });
+});

@@ -1,0 +1,12 @@
+// Who takes turns with whom where much is asked.
+import { expect, it } from '@jest/globals';
+import { askerOf } from '../../../apiserver/apimachinery/user-info.js';
+
+it.each([
+  ['anna', 'anna'],
+  ['system:serviceaccount:shop:a', 'system:serviceaccounts:shop'],
+  ['system:serviceaccount:shop:b', 'system:serviceaccounts:shop'],
+  ['system:serviceaccount:kube-system:a', 'system:serviceaccount:kube-system:a'],
+])('%s waits as %s', (name, asker) => {
+  expect(askerOf({ name, uid: '', groups: [], extra: {} })).toBe(asker);
+});

@@ -1,0 +1,333 @@
+// Tokens of service accounts: who gets one, whom they let in, and when they are good no more.
+import { createHmac, createPublicKey, createVerify } from 'node:crypto';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import type { IncomingHttpHeaders } from 'node:http';
+import { request } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import type { Cluster, KubeObject } from '../../../apiserver/index.js';
+import { systemClock } from '../../../runtime/clock.js';
+import { configMap, start } from '../../support/cluster-in-process.js';
+
+const robot = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
+const pod = (name: string, spec: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
+  spec: { serviceAccountName: 'robot', containers: [{ name: 'c', image: 'i' }], ...spec },
+});
+
+interface TokenRequest {
+  readonly metadata: { readonly uid: string };
+  readonly spec: { readonly audiences: string[]; readonly expirationSeconds: number };
+  readonly status: { readonly token: string; readonly expirationTimestamp: string };
+}
+
+const ask = (cluster: Cluster, spec: object = {}, metadata?: object): Promise<TokenRequest> => {
+  const asked = { kind: 'TokenRequest', spec, ...(metadata && { metadata }) };
+  return cluster.client().subresource(robot, 'token').create(asked);
+};
+
+async function answer(
+  { url }: Cluster,
+  path: string,
+  token?: string,
+): Promise<{
+  code: number | undefined;
+  headers: IncomingHttpHeaders;
+  body: Record<string, unknown>;
+}> {
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  return new Promise((resolve, reject) => {
+    const sent = request(`${url}${path}`, { headers, rejectUnauthorized: false, agent: false });
+    sent.once('error', reject).once('response', (response) => {
+      const chunks: Buffer[] = [];
+      response.on('data', (chunk: Buffer) => chunks.push(chunk));
+      response.once('end', () => {
+        const text = Buffer.concat(chunks).toString();
+        const { statusCode: code, headers: answered } = response;
+        const body = JSON.parse(text) as Record<string, unknown>; // as: objects of the API
+        resolve({ code, headers: answered, body });
+      });
+    });
+    sent.end();
+  });
+}
+
+/** 403: the token lets in, and its account has no rights. */
+const codeWith = async (cluster: Cluster, token: string): Promise<number | undefined> =>
+  (await answer(cluster, '/api/v1/namespaces', token)).code;
+
+const partsOf = (token: string) => {
+  const [head = '', payload = '', signature = ''] = token.split('.');
+  const read = (part: string) =>
+    JSON.parse(Buffer.from(part, 'base64url').toString()) as Record<string, unknown>;
+  return { head: read(head), payload: read(payload), signed: `${head}.${payload}`, signature };
+};
+const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
+
+describe('a service account token', () => {
+  it('says what kube-apiserver would say, and lets its account in', async () => {
+    const cluster = await start();
+    const { uid } = (await cluster.client().create(robot)).metadata;
+    const { spec, status } = await ask(cluster);
+    const issuer = 'https://kubernetes.default.svc.cluster.local';
+    expect(spec).toMatchObject({ audiences: [issuer], expirationSeconds: 3600 });
+    const { payload } = partsOf(status.token);
+    expect(payload).toMatchObject({
+      aud: [issuer],
+      iss: issuer,
+      sub: 'system:serviceaccount:default:robot',
+      'kubernetes.io': { namespace: 'default', serviceaccount: { name: 'robot', uid } },
+    });
+    expect(Number(payload['exp']) * 1000).toBe(Date.parse(status.expirationTimestamp));
+    const { code, body } = await answer(cluster, '/api/v1/namespaces', status.token);
+    expect([code, body['message']]).toEqual([
+      403,
+      'namespaces is forbidden: User "system:serviceaccount:default:robot" cannot list resource "namespaces" in API group "" at the cluster scope',
+    ]);
+  });
+
+  it('can be checked by others, with the keys that the server shows', async () => {
+    const cluster = await start();
+    await cluster.client().create(robot);
+    const { token } = (await ask(cluster)).status;
+    const { head, payload, signed, signature } = partsOf(token);
+    const found = await answer(cluster, '/.well-known/openid-configuration', token);
+    expect(found.body).toEqual({
+      issuer: payload['iss'],
+      jwks_uri: `${cluster.url}/openid/v1/jwks`,
+      response_types_supported: ['id_token'],
+      subject_types_supported: ['public'],
+      id_token_signing_alg_values_supported: ['ES256'],
+    });
+    const { body } = await answer(cluster, '/openid/v1/jwks', token);
+    const [key] = body['keys'] as { kid: string; kty: string }[];
+    expect(head).toEqual({ alg: 'ES256', kid: key!.kid });
+    const publicKey = {
+      key: createPublicKey({ key: key!, format: 'jwk' }),
+      dsaEncoding: 'ieee-p1363',
+    } as const;
+    const isSigned = createVerify('sha256')
+      .update(signed)
+      .verify(publicKey, signature, 'base64url');
+    expect(isSigned).toBe(true);
+    // As upstream: whoever has no credentials is not told.
+    expect((await answer(cluster, '/openid/v1/jwks')).code).toBe(403);
+  });
+
+  it('lets nobody in who has made it himself', async () => {
+    const cluster = await start();
+    await cluster.client().create(robot);
+    const { token } = (await ask(cluster)).status;
+    const { head, payload, signed, signature } = partsOf(token);
+    const keys = (await answer(cluster, '/openid/v1/jwks', token)).body['keys'];
+    const [key] = keys as { kid: string; kty: string }[];
+    const pem = createPublicKey({ key: key!, format: 'jwk' }).export({
+      type: 'spki',
+      format: 'pem',
+    });
+    const shared = `${encode({ ...head, alg: 'HS256' })}.${encode(payload)}`;
+    const admin = { ...payload, sub: 'system:serviceaccount:kube-system:admin' };
+    const forged = [
+      `${encode({ ...head, alg: 'none' })}.${encode(payload)}.`,
+      `${encode({ alg: 'none' })}.${encode(payload)}.`,
+      `${shared}.${createHmac('sha256', pem).update(shared).digest('base64url')}`,
+      `${encode(head)}.${encode(admin)}.${signature}`,
+      `${encode({ ...head, kid: 'another' })}.${encode(payload)}.${signature}`,
+      `${signed}.${signature.slice(0, -4)}AAAA`,
+      `${signed}.`,
+      signed,
+      `${token}.x`,
+    ];
+    for (const each of forged) expect([each, await codeWith(cluster, each)]).toEqual([each, 401]);
+    expect(await codeWith(cluster, token)).toBe(403);
+  });
+
+  it('ends with its time, and is for those whom it names', async () => {
+    let laterMs = 0;
+    const clock = {
+      ...systemClock,
+      now: () => systemClock.now() + laterMs,
+      monotonic: () => systemClock.monotonic() + laterMs,
+    };
+    const cluster = await start({ clock, apiAudiences: ['api', 'more'] });
+    await cluster.client().create(robot);
+    const { token } = (await ask(cluster, { expirationSeconds: 600 })).status;
+    const other = (await ask(cluster, { audiences: ['vault'] })).status.token;
+    expect([await codeWith(cluster, token), await codeWith(cluster, other)]).toEqual([403, 401]);
+    const review = async (of: string, audiences?: string[]): Promise<unknown> => {
+      const kind = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview' };
+      const asked = { ...kind, spec: { token: of, ...(audiences && { audiences }) } };
+      const answered: object = await cluster.client().create(asked);
+      return (answered as KubeObject)['status']; // as: an object of the API
+    };
+    expect(await review(other, ['vault', 'bank'])).toMatchObject({
+      authenticated: true,
+      audiences: ['vault'],
+      user: { username: 'system:serviceaccount:default:robot' },
+    });
+    expect(await review(other)).toMatchObject({
+      error:
+        '[invalid bearer token, token audiences ["vault"] is invalid for the target audiences ["api" "more"]]',
+    });
+    laterMs = 661_000;
+    expect(await codeWith(cluster, token)).toBe(401);
+    expect(await review(token)).toMatchObject({
+      error: '[invalid bearer token, service account token has expired]',
+    });
+  });
+
+  it('ends with its account, though another one gets the name', async () => {
+    const cluster = await start();
+    const admin = cluster.client();
+    await admin.create(robot);
+    const { token } = (await ask(cluster)).status;
+    expect(await codeWith(cluster, token)).toBe(403);
+    await admin.delete(robot);
+    expect(await codeWith(cluster, token)).toBe(401);
+    await admin.create(robot);
+    expect(await codeWith(cluster, token)).toBe(401);
+  });
+
+  it.each([
+    ['Secret', { ...configMap('bound'), kind: 'Secret' }],
+    ['Node', { ...configMap('bound'), kind: 'Node' }],
+    ['Pod', pod('bound')],
+  ])('ends with the %s that it is bound to', async (kind, object) => {
+    const cluster = await start();
+    const admin = cluster.client();
+    await admin.create(robot);
+    await admin.create(object);
+    const boundObjectRef = { apiVersion: 'v1', kind, name: 'bound' };
+    const { token } = (await ask(cluster, { boundObjectRef })).status;
+    expect(await codeWith(cluster, token)).toBe(403);
+    const wrong = ask(cluster, { boundObjectRef: { ...boundObjectRef, uid: 'another' } });
+    await expect(wrong).rejects.toMatchObject({ code: 409 });
+    await admin.delete(object, { gracePeriodSeconds: 0 });
+    expect(await codeWith(cluster, token)).toBe(401);
+    await admin.create(object);
+    expect(await codeWith(cluster, token)).toBe(401);
+  });
+
+  it('lies in a Secret that asks for one, without an end, and ends with the Secret or the account', async () => {
+    const cluster = await start();
+    const admin = cluster.client();
+    await admin.create(robot);
+    const annotations = { 'kubernetes.io/service-account.name': 'robot' };
+    const secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'old', annotations },
+      type: 'kubernetes.io/service-account-token',
+    };
+    const filled = async (): Promise<string> => {
+      for (;;) {
+        const { data } = await admin.get<{ data?: Record<string, string> }>(secret);
+        if (data?.['token']) return Buffer.from(data['token'], 'base64').toString();
+        await new Promise((resolve) => setImmediate(resolve));
+      }
+    };
+    await admin.create(secret);
+    const first = await filled();
+    expect(await codeWith(cluster, first)).toBe(403);
+    await admin.delete(secret);
+    expect(await codeWith(cluster, first)).toBe(401);
+    await admin.create(secret);
+    const second = await filled();
+    expect(await codeWith(cluster, second)).toBe(403);
+    await admin.delete(robot);
+    expect(await codeWith(cluster, second)).toBe(401);
+    const isThere = (): Promise<boolean> =>
+      admin.get(secret).then(
+        () => true,
+        () => false,
+      );
+    while (await isThere()) await new Promise((resolve) => setImmediate(resolve));
+  });
+
+  it('of a Secret leaves a trace of its use, and can be switched off', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'frontdesk-tokens-'));
+    const auditLogPath = join(folder, 'audit.log');
+    const cluster = await start({ auditLogPath });
+    const admin = cluster.client();
+    await admin.create({ ...robot, secrets: [{ name: 'old' }] });
+    const secret = await admin.create({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'old', annotations: { 'kubernetes.io/service-account.name': 'robot' } },
+      type: 'kubernetes.io/service-account-token',
+    });
+    const read = () => admin.get<KubeObject & { data?: Record<string, string> }>(secret);
+    const until = async (isSo: (found: Awaited<ReturnType<typeof read>>) => boolean) => {
+      for (;;) {
+        const found = await read();
+        if (isSo(found)) return found;
+        await new Promise((resolve) => setImmediate(resolve));
+      }
+    };
+    const { data } = await until((found) => found.data?.['token'] !== undefined);
+    const token = Buffer.from(data?.['token'] ?? '', 'base64').toString();
+    const { headers } = await answer(cluster, '/api', token);
+    expect(headers['warning']).toBe(
+      '299 - "Use tokens from the TokenRequest API or manually created secret-based tokens instead of auto-generated secret-based tokens."',
+    );
+    const label = 'kubernetes.io/legacy-token-last-used';
+    const { metadata } = await until((found) => found.metadata.labels?.[label] !== undefined);
+    const today = new Date(systemClock.now()).toISOString().slice(0, 10);
+    expect(metadata.labels).toEqual({ [label]: today });
+    const invalid = { 'kubernetes.io/legacy-token-invalid-since': today };
+    await admin.patch(secret, { metadata: { labels: invalid } });
+    expect(await codeWith(cluster, token)).toBe(401);
+    await cluster.stop();
+    const lines = (await readFile(auditLogPath, 'utf8')).trimEnd().split('\n');
+    const events = lines.map((line) => JSON.parse(line) as Record<string, unknown>); // as: one a line
+    expect(events.find(({ requestURI }) => requestURI === '/api')).toMatchObject({
+      annotations: {
+        'authentication.k8s.io/legacy-token': 'system:serviceaccount:default:robot',
+        'authentication.k8s.io/legacy-token-autogenerated-secret': 'old',
+      },
+    });
+    await rm(folder, { recursive: true });
+  });
+
+  it('is refused to who asks for too little time, for another account’s Pod, or for nobody', async () => {
+    const cluster = await start();
+    const admin = cluster.client();
+    await expect(ask(cluster)).rejects.toMatchObject({ code: 404 });
+    await admin.create(robot);
+    await expect(ask(cluster, { expirationSeconds: 599 })).rejects.toMatchObject({
+      code: 422,
+      message:
+        'TokenRequest.authentication.k8s.io "" is invalid: spec.expirationSeconds: Invalid value: 599: may not specify a duration less than 10 minutes',
+    });
+    await admin.create(pod('other', { serviceAccountName: 'default' }));
+    const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'other' };
+    await expect(ask(cluster, { boundObjectRef })).rejects.toMatchObject({
+      code: 400,
+      message:
+        'cannot bind token for serviceaccount "robot" to pod running with different serviceaccount name.',
+    });
+    const odd = { ...boundObjectRef, kind: 'constructor' };
+    await expect(ask(cluster, { boundObjectRef: odd })).rejects.toMatchObject({ code: 400 });
+    const nameless = { ...boundObjectRef, name: '' };
+    await expect(ask(cluster, { boundObjectRef: nameless })).rejects.toMatchObject({
+      ...{ code: 400, message: 'Name parameter required.' },
+    });
+  });
+
+  it('is made for the account that was meant, not for a later one of its name', async () => {
+    const cluster = await start();
+    const admin = cluster.client();
+    const { metadata } = await admin.create(robot);
+    const { uid } = metadata;
+    expect((await ask(cluster, {}, { uid })).metadata.uid).toBe(uid);
+    await admin.delete(robot);
+    const later = await admin.create(robot);
+    await expect(ask(cluster, {}, { uid })).rejects.toMatchObject({
+      code: 409,
+      message: `Operation cannot be fulfilled on TokenRequest.authentication.k8s.io "robot": the UID in the token request (${uid}) does not match the UID of the service account (${later.metadata.uid})`,
+    });
+  });
+});

@@ -1,0 +1,15 @@
+import { expect, it } from '@jest/globals';
+import { networkOf } from '../../../../apiserver/auth/authentication/client-address.js';
+
+it.each([
+  ['192.0.2.7', '192.0.2.7'],
+  ['::ffff:192.0.2.7', '::ffff:192.0.2.7'],
+  ['2001:db8:1:2:3:4:5:6', '2001:db8:1:2'],
+  ['2001:db8::7', '2001:db8:0:0'],
+  ['2001:db8:0:0:1::', '2001:db8:0:0'],
+  ['2001::5:6:7:8:9', '2001:0:0:5'],
+  ['::1', '0:0:0:0'],
+  ['', ''],
+])('%s counts as one of %s', (address, network) => {
+  expect(networkOf(address)).toBe(network);
+});

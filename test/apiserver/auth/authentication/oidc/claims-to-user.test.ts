@@ -1,0 +1,116 @@
+// The user that claims make by the rules of a file, or why they make none, in the words of kube-apiserver.
+import { describe, expect, it } from '@jest/globals';
+import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
+import { userOfClaims } from '../../../../../apiserver/auth/authentication/oidc/claims-to-user.js';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+
+const username = { claim: 'sub', prefix: 'x:' };
+
+/** `mappings` of claims beside the name, then more of the entry. */
+async function made(claims: JsonObject, mappings: JsonObject = {}, more: JsonObject = {}) {
+  const issuer = { url: 'https://a', audiences: ['a'] };
+  const entry = { issuer, claimMappings: { username, ...mappings }, ...more };
+  const [rules] = rulesOf({ jwt: [entry] }, []).jwt;
+  return userOfClaims(claims, rules!); // there is one entry
+}
+
+const asMail = { username: { claim: 'email', prefix: '' } };
+const byExpression = (name: string) => ({ [name]: { expression: 'claims.v' } });
+
+describe('a user', () => {
+  it('has names and groups of the issuer, and the facts that a token tells of him', async () => {
+    const groups = { claim: 'roles', prefix: '' };
+    const extra = [
+      { key: 'z.example.com/a', valueExpression: '["b", "", "c"]' },
+      { key: 'a.example.com/none', valueExpression: 'null' },
+    ];
+    expect(await made({ sub: 'jane', roles: ['a'], jti: '7' }, { groups, extra })).toEqual({
+      ...{ name: 'x:jane', uid: '', groups: ['a', 'system:authenticated'] },
+      extra: {
+        'authentication.kubernetes.io/credential-id': ['JTI=7'],
+        'z.example.com/a': ['b', 'c'],
+      },
+    });
+  });
+
+  it('is shown to conditions before everybody’s group is his, and with all keys as they are', async () => {
+    const extra = [{ key: 'a.example.com/b__dot__c', valueExpression: '"d"' }];
+    const expression = 'user.groups == [] && user.extra["a.example.com/b__dot__c"] == ["d"]';
+    const rules = { userValidationRules: [{ expression }] };
+    expect(await made({ sub: 'jane' }, { extra }, rules)).toMatchObject({ name: 'x:jane' });
+  });
+});
+
+describe('nobody is made', () => {
+  it.each<[JsonObject, JsonObject, string]>([
+    [{}, {}, 'parse username claims "sub": claim not present'],
+    [{ sub: null }, {}, 'username claim "sub" is empty'],
+    [
+      { sub: 5 },
+      {},
+      'parse username claims "sub": json: cannot unmarshal number into Go value of type string',
+    ],
+    [{ email: 'a@b', email_verified: false }, asMail, 'email not verified'],
+    [{ email: 'a@b', email_verified: null }, asMail, 'email not verified'],
+    [
+      { email: 'a@b', email_verified: 'true' },
+      asMail,
+      "parse 'email_verified' claim: json: cannot unmarshal string into Go value of type bool",
+    ],
+    [{ v: '' }, byExpression('username'), 'empty username via CEL expression is not allowed'],
+    [
+      { v: null },
+      byExpression('username'),
+      'error evaluating username claim expression: username claim expression must return a string',
+    ],
+    [
+      { _claim_names: { g: 'elsewhere' } },
+      { groups: { claim: 'g', prefix: '' } },
+      'could not expand distributed claims: they are not supported here',
+    ],
+    [
+      { sub: 'jane', g: ['a', 5] },
+      { groups: { claim: 'g', prefix: '' } },
+      'parse groups claim "g": json: cannot unmarshal array into Go value of type string',
+    ],
+    [
+      { sub: 'jane', v: 5 },
+      byExpression('groups'),
+      'error evaluating group claim expression: expression must return a string or a list of strings',
+    ],
+    [{ sub: 'jane' }, { uid: { claim: 'u' } }, 'parse uid claim "u": claim not present'],
+    [
+      { sub: 'jane' },
+      byExpression('uid'),
+      "error evaluating uid claim expression: expression 'claims.v' resulted in error: no such key: v",
+    ],
+  ])('of %j with %j', async (claims, mappings, why) => {
+    await expect(made(claims, mappings)).rejects.toMatchObject({ message: `oidc: ${why}` });
+  });
+
+  it.each<[JsonObject, string]>([
+    [{}, 'required claim c not present in ID token'],
+    [{ c: 'b' }, 'required claim c value does not match. Got = b, want = a'],
+    [{ c: 5 }, 'parse claim c: json: cannot unmarshal number into Go value of type string'],
+    [
+      { c: 'a', n: 7 },
+      "error evaluating claim validation expression: validation expression 'claims.n < 5' failed: too much",
+    ],
+    [
+      { c: 'a', n: 1 },
+      'error evaluating user info validation rule: validation expression \'user.uid != ""\' failed: ',
+    ],
+  ])('where %j is not what is demanded', async (claims, why) => {
+    const rules = {
+      claimValidationRules: [
+        { claim: 'c', requiredValue: 'a' },
+        { expression: 'claims.n < 5', message: 'too much' },
+      ],
+      userValidationRules: [{ expression: 'user.uid != ""' }],
+    };
+    const sub = 'jane';
+    await expect(made({ sub, ...claims }, {}, rules)).rejects.toMatchObject({
+      message: `oidc: ${why}`,
+    });
+  });
+});

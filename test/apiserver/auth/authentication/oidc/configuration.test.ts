@@ -1,0 +1,145 @@
+// What an AuthenticationConfiguration may not say, in the words of kube-apiserver 1.34: these were its answers to the same files.
+import { describe, expect, it } from '@jest/globals';
+import { parseConfiguration } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
+import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
+
+const head = 'apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthenticationConfiguration\n';
+const ownIssuer = 'https://kubernetes.default.svc';
+
+function faultOf(text: string): string {
+  try {
+    rulesOf(parseConfiguration(text), [ownIssuer]);
+  } catch (error) {
+    return error instanceof Error ? error.message : '';
+  }
+  return '';
+}
+
+describe('a file that cannot be read', () => {
+  it.each([
+    ['', 'empty config data'],
+    ['kind: AuthenticationConfiguration\njwt: []\n', "Object 'apiVersion' is missing"],
+    [
+      `${head}jwt:
+- issuer: {url: https://a, audiences: [a, b], foo: 1}
+  claimMappings: {username: {claim: sub}}
+  claimMappings: {username: {claim: sub}}
+`,
+      'strict decoding error: yaml: unmarshal errors:\n  line 6: key "claimMappings" already set in map, unknown field "jwt[0].issuer.foo"',
+    ],
+    [
+      `${head}jwt: [{issuer: {url: 5}}]`,
+      'json: cannot unmarshal number into field jwt[0].issuer.url of type string',
+    ],
+  ])('%j', (text, why) => {
+    expect(faultOf(text)).toBe(why);
+  });
+});
+
+it('all that is wrong is told at once', () => {
+  expect(
+    faultOf(`${head}jwt:
+- issuer: {url: https://a, audiences: [a, b]}
+  claimMappings: {username: {claim: sub}, extra: [{key: foo, valueExpression: "claims."}, {key: k8s.io/a, valueExpression: "claims.a"}]}
+  claimValidationRules: [{expression: "claims.a"}, {expression: "claims.b + 'x'"}, {}]
+  userValidationRules: [{expression: "user.nam == 'x'"}]
+`),
+  ).toBe(
+    `invalid authentication configuration: [jwt[0].issuer.audienceMatchPolicy: Invalid value: "": audienceMatchPolicy must be MatchAny for multiple audiences, jwt[0].claimValidationRules[0].expression: Invalid value: "claims.a": must evaluate to bool, jwt[0].claimValidationRules[1].expression: Invalid value: "claims.b + 'x'": must evaluate to bool, jwt[0].claimValidationRules[2]: Required value: claim or expression is required, jwt[0].claimMappings.username.prefix: Required value: prefix is required when claim is set. It can be set to an empty string to disable prefixing, jwt[0].claimMappings.extra[0].key: Invalid value: "foo": must be a domain-prefixed path (such as "acme.io/foo"), jwt[0].claimMappings.extra[0].valueExpression: Invalid value: "claims.": compilation failed: ERROR: <input>:1:8: Syntax error: no viable alternative at input '.'
+ | claims.
+ | .......^, jwt[0].claimMappings.extra[1].key: Invalid value: "k8s.io/a": k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use, jwt[0].userValidationRules[0].expression: Invalid value: "user.nam == 'x'": compilation failed: ERROR: <input>:1:5: undefined field 'nam'
+ | user.nam == 'x'
+ | ....^]`,
+  );
+  expect(
+    faultOf(`${head}anonymous: {enabled: true, conditions: [{path: /x}]}
+jwt:
+- issuer: {url: https://b, audiences: [a], certificateAuthority: zz, discoveryURL: "http://u:p@a/x?a=1#b"}
+  claimMappings: {username: {expression: "claims.email", prefix: ''}, uid: {claim: a, expression: b}}
+`),
+  ).toBe(
+    `invalid authentication configuration: [jwt[0].issuer.discoveryURL: Invalid value: "http://u:p@a/x?a=1#b": URL scheme must be https, jwt[0].issuer.discoveryURL: Invalid value: "http://u:p@a/x?a=1#b": URL must not contain a username or password, jwt[0].issuer.discoveryURL: Invalid value: "http://u:p@a/x?a=1#b": URL must not contain a query, jwt[0].issuer.discoveryURL: Invalid value: "http://u:p@a/x?a=1#b": URL must not contain a fragment, jwt[0].issuer.certificateAuthority: Invalid value: "<omitted>": data does not contain any valid RSA or ECDSA certificates, jwt[0].claimMappings.username.prefix: Invalid value: "": may not be specified when expression is set, jwt[0].claimMappings.uid: Invalid value: "": claim and expression can't both be set]`,
+  );
+});
+
+describe('an issuer', () => {
+  const withIssuer = (issuer: string, username = '{claim: sub, prefix: ""}'): string =>
+    `${head}jwt:\n- issuer: ${issuer}\n  claimMappings: {username: ${username}}\n`;
+
+  it.each([
+    [withIssuer('{url: http://a, audiences: [a]}'), 'URL scheme must be https'],
+    [withIssuer(`{url: "${ownIssuer}", audiences: [a]}`), `disallowed issuers: [${ownIssuer}]`],
+    [withIssuer('{url: https://a}'), 'at least one jwt[0].issuer.audiences is required'],
+    [withIssuer('{url: "https://@a", audiences: [a]}'), 'must not contain a username or password'],
+    [withIssuer('{url: "https://a b", audiences: [a]}'), 'parse "https://a b": invalid URL'],
+    [
+      withIssuer('{url: https://a, discoveryURL: "https://a//", audiences: [a]}'),
+      'discoveryURL must be different from URL',
+    ],
+    [
+      withIssuer('{url: https://a, audiences: [a, a], audienceMatchPolicy: MatchAny}'),
+      'jwt[0].issuer.audiences[1]: Duplicate value: "a"',
+    ],
+    [
+      withIssuer(
+        `{url: https://a, audiences: [a], certificateAuthority: ${JSON.stringify('-----BEGIN CERTIFICATE-----\nYQ==\n-----END CERTIFICATE-----\n')}}`,
+      ),
+      'jwt[0].issuer.certificateAuthority: Invalid value: "<omitted>": x509: malformed certificate',
+    ],
+    [
+      withIssuer('{url: https://a, audiences: [a], egressSelectorType: cluster}'),
+      'oidc: egress lookup required with egress selector type "cluster"',
+    ],
+    [
+      withIssuer('{url: https://a, audiences: [a]}', '{expression: "claims.?email.orValue(\'\')"}'),
+      'claims.email_verified must be used in claimMappings.username.expression',
+    ],
+    [
+      `${withIssuer('{url: https://a, audiences: [a]}')}- issuer: {url: https://a, audiences: [a]}
+  claimMappings: {username: {claim: sub, prefix: ""}}`,
+      'jwt[1].issuer.url: Duplicate value: "https://a"',
+    ],
+  ])('%s', (text, why) => {
+    expect(faultOf(text)).toContain(why);
+  });
+
+  it('loops over a claim where it says that it may', () => {
+    const over = (list: string): string => {
+      const username = `{expression: "${list}.filter(x, x != 'a').join()"}`;
+      return faultOf(withIssuer('{url: https://a, audiences: [a]}', username));
+    };
+    expect(over('claims.a')).toContain("expression of type 'any' cannot be range");
+    expect(over('dyn(claims.a)')).toBe('');
+  });
+
+  it('may name a user by an address that somebody has verified', () => {
+    const name = 'claims.email_verified ? claims.email : claims.sub';
+    expect(faultOf(withIssuer('{url: https://a, audiences: [a]}', `{expression: "${name}"}`))).toBe(
+      '',
+    );
+  });
+});
+
+it('what stands there twice is told as that, and nothing else of it', () => {
+  expect(
+    faultOf(`${head}jwt:
+- issuer: {url: https://a, audiences: [a]}
+  claimMappings: {username: {claim: sub, prefix: ''}, extra: [{key: a.b/c, valueExpression: claims.a}, {key: a.b/c, valueExpression: "claims."}]}
+  claimValidationRules: [{claim: a}, {claim: a}, {expression: "5"}, {expression: "5"}]
+  userValidationRules: [{expression: "true"}, {expression: "true"}]
+`),
+  ).toBe(
+    'invalid authentication configuration: [jwt[0].claimValidationRules[1].claim: Duplicate value: "a", jwt[0].claimValidationRules[2].expression: Invalid value: "5": must evaluate to bool, jwt[0].claimValidationRules[3].expression: Duplicate value: "5", jwt[0].claimMappings.extra[1].key: Duplicate value: "a.b/c", jwt[0].userValidationRules[1].expression: Duplicate value: "true"]',
+  );
+});
+
+it('of too many issuers none is looked at', () => {
+  const jwt = Array.from({ length: 65 }, () => '{}').join(', ');
+  const anonymous = 'anonymous: {conditions: [{path: /x}]}\n';
+  expect(faultOf(`${head}${anonymous}jwt: [${jwt}]`)).toBe(
+    'invalid authentication configuration: jwt: Too many: 65: must have at most 64 items',
+  );
+  expect(faultOf(head + anonymous)).toBe(
+    'invalid authentication configuration: anonymous.conditions: Invalid value: [{"Path":"/x"}]: enabled should be set to true when conditions are defined',
+  );
+});

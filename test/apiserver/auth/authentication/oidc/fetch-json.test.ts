@@ -1,0 +1,48 @@
+import { once } from 'node:events';
+import { Agent, createServer } from 'node:https';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { expect, it } from '@jest/globals';
+import { fetchJson } from '../../../../../apiserver/auth/authentication/oidc/fetch-json.js';
+import { root, serverOf } from '../../../../support/ca-hierarchy.js';
+import { TestIssuer } from '../../../../support/issuer.js';
+
+it('an issuer that never answers is given up, whatever memory is cleared meanwhile', async () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void; // as: what the flag exposes
+  const issuer = await TestIssuer.start();
+  issuer.isSilent = true;
+  const agent = new Agent({ ca: issuer.authority });
+  const fetching = fetchJson(issuer.url, agent, new AbortController().signal, 500);
+  const over = new AbortController();
+  const refused = expect(fetching).rejects.toThrow('aborted');
+  void refused.finally(() => {
+    over.abort();
+  });
+  while (!over.signal.aborted) {
+    collect();
+    await nextTurn();
+  }
+  await refused;
+  await issuer.stop();
+});
+
+it('sends a User-Agent and follows up to ten redirects', async () => {
+  const server = createServer(serverOf(root), ({ url, headers }, response) => {
+    const left = Number(url.slice(1));
+    if (left > 0) response.writeHead(302, { location: `/${left - 1}` });
+    response.end(JSON.stringify({ agent: headers['user-agent'] }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const agent = new Agent({ ca: root.certificate });
+  const fetchAfter = (redirects) =>
+    fetchJson(
+      `https://127.0.0.1:${server.address().port}/${redirects}`,
+      agent,
+      new AbortController().signal,
+    );
+  expect(await fetchAfter(10)).toEqual({ agent: 'frontdesk' });
+  await expect(fetchAfter(11)).rejects.toThrow('stopped after 10 redirects');
+  server.close();
+});

@@ -1,0 +1,227 @@
+// Issuers over time: those that are away, that change their keys, and a configuration that changes.
+import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { configurationOfOptions } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
+import { Issuers } from '../../../../../apiserver/auth/authentication/oidc/jwt-authenticator.js';
+import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
+import { followFile } from '../../../../../apiserver/server/auth/authentication-config-reloader.js';
+import { parseFlags } from '../../../../../apiserver/flags/config.js';
+import { issuerKey, TestIssuer } from '../../../../support/issuer.js';
+import { SteppedClock } from '../../../../support/stepped-clock.js';
+import { systemClock } from '../../../../../runtime/clock.js';
+
+const api = ['api'];
+const options = {
+  clientId: 'cluster',
+  usernameClaim: 'sub',
+  usernamePrefix: '-',
+  groupsClaim: '',
+  groupsPrefix: '',
+  requiredClaims: {},
+};
+
+let issuer: TestIssuer;
+let clock: SteppedClock;
+let end: AbortController;
+let told: unknown[];
+
+beforeEach(async () => {
+  issuer = await TestIssuer.start();
+  clock = new SteppedClock(systemClock.now());
+  end = new AbortController();
+  told = [];
+});
+afterEach(async () => {
+  end.abort();
+  await issuer.stop();
+});
+
+function open(ca = issuer.authority): Issuers {
+  const configuration = configurationOfOptions({ ...options, issuerUrl: issuer.url }, ca);
+  return new Issuers(rulesOf(configuration, []).jwt, {
+    clock,
+    signal: end.signal,
+    tell: (_issuer, error) => told.push(error),
+    algorithms: ['RS256'],
+    audiences: api,
+  });
+}
+
+/** As often as it takes, each in a turn of its own. */
+async function until(isSo: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await isSo())) await nextTurn();
+}
+
+const isTaken = async (issuers: Issuers, token: string): Promise<boolean> =>
+  (await issuers.authenticate(token, api))?.type === 'user';
+
+describe('an issuer', () => {
+  it('that is away is asked every ten seconds, and told of once', async () => {
+    issuer.isAway = true;
+    const issuers = open();
+    void issuers.find();
+    await until(() => told.length > 0);
+    expect(await issuers.authenticate(await issuer.token(), api)).toEqual({
+      type: 'refused',
+      why: 'oidc: authenticator not initialized',
+    });
+    clock.advance(10_000);
+    await until(() => issuer.asked.length === 2);
+    issuer.isAway = false;
+    await until(() => {
+      clock.advance(10_000);
+      return issuers.areFound;
+    });
+    expect(await isTaken(issuers, await issuer.token())).toBe(true);
+    expect(told).toHaveLength(1);
+  });
+
+  it('that switches to another protocol is asked again', async () => {
+    issuer.switchesProtocol = true;
+    const issuers = open();
+    void issuers.find();
+    await until(() => told.length > 0);
+    issuer.switchesProtocol = false;
+    await until(() => {
+      clock.advance(10_000);
+      return issuers.areFound;
+    });
+    expect(await isTaken(issuers, await issuer.token())).toBe(true);
+  });
+
+  it('may change its keys: the new one counts soon, the old one for some minutes', async () => {
+    const issuers = open();
+    await issuers.find();
+    const [before] = issuer.keys;
+    issuer.keys = [await issuerKey('second')];
+    expect(await isTaken(issuers, await issuer.token())).toBe(false);
+    expect(await isTaken(issuers, await issuer.token({}, { key: before! }))).toBe(true); // there is one
+    clock.advance(10_000);
+    expect(await isTaken(issuers, await issuer.token())).toBe(true);
+    expect(await isTaken(issuers, await issuer.token({ jti: '2' }, { key: before! }))).toBe(false); // there is one
+  });
+
+  it('that goes away is believed by the keys that are known', async () => {
+    const issuers = open();
+    await issuers.find();
+    issuer.isAway = true;
+    clock.advance(30 * 60_000);
+    const exp = clock.now() / 1000 + 60;
+    expect(await isTaken(issuers, await issuer.token({ exp }))).toBe(true);
+    await until(() => told.length > 0);
+    expect(await isTaken(issuers, await issuer.token({ exp, jti: '2' }))).toBe(true);
+  });
+
+  it('is asked for its keys also while no tokens come: one that it took back is not good for the next', async () => {
+    const issuers = open();
+    await issuers.find();
+    const [before] = issuer.keys;
+    issuer.keys = [await issuerKey('second')];
+    clock.advance(10 * 60_000);
+    await until(() => issuer.asked.length === 3);
+    const exp = clock.now() / 1000 + 60;
+    expect(await isTaken(issuers, await issuer.token({ exp }))).toBe(true);
+    expect(await isTaken(issuers, await issuer.token({ exp }, { key: before! }))).toBe(false); // there is one
+  });
+
+  it.each([
+    [{ key_ops: ['sign', 'verify'] }, true],
+    [{ key_ops: [] }, true],
+    [{ alg: '', use: '' }, true],
+    [{ alg: null, use: null, key_ops: null }, true],
+    [{ alg: 'RS512' }, true],
+    [{ use: 'enc' }, false],
+    [{ kid: 'another' }, false],
+  ])('whose key has %j: a token is accepted: %s', async (fields, isAccepted) => {
+    issuer.keys = issuer.keys.map((key) => ({ ...key, jwk: { ...key.jwk, ...fields } }));
+    const issuers = open();
+    await issuers.find();
+    expect(await isTaken(issuers, await issuer.token())).toBe(isAccepted);
+  });
+
+  it('may put an empty kid in its tokens', async () => {
+    const issuers = open();
+    await issuers.find();
+    expect(await isTaken(issuers, await issuer.token({}, { kid: '' }))).toBe(true);
+    const key = await issuerKey('unpublished');
+    expect(await isTaken(issuers, await issuer.token({}, { kid: '', key }))).toBe(false);
+  });
+
+  it('may be trusted by its own serving certificate', async () => {
+    const issuers = open(issuer.certificate);
+    await issuers.find();
+    expect(await isTaken(issuers, await issuer.token())).toBe(true);
+  });
+
+  it('may write times as texts', async () => {
+    const issuers = open();
+    await issuers.find();
+    const isTakenWith = async (exp: string) => isTaken(issuers, await issuer.token({ exp }));
+    expect(await isTakenWith(String(clock.now() / 1000 + 60))).toBe(true);
+    expect(await isTakenWith(String(clock.now() / 1000 - 60))).toBe(false);
+    expect(await isTakenWith('tomorrow')).toBe(false);
+  });
+
+  it('is remembered for a token no longer than that holds', async () => {
+    const issuers = open();
+    await issuers.find();
+    const token = await issuer.token({ exp: clock.now() / 1000 + 5 });
+    expect(await isTaken(issuers, token)).toBe(true);
+    clock.advance(6_000);
+    expect(await isTaken(issuers, token)).toBe(false);
+  });
+});
+
+it('a changed configuration counts when it is right, and its issuers answer', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'frontdesk-issuers-'));
+  const file = join(folder, 'authentication.yaml');
+  const write = async (prefix: string, more = ''): Promise<void> => {
+    await writeFile(
+      `${file}.new`,
+      `apiVersion: apiserver.config.k8s.io/v1beta1
+kind: AuthenticationConfiguration
+jwt:
+- issuer:
+    url: ${issuer.url}
+    audiences: [cluster]
+    certificateAuthority: ${JSON.stringify(issuer.authority)}
+  claimMappings: { username: { claim: sub, prefix: ${prefix} } }
+${more}`,
+    );
+    await rename(`${file}.new`, file);
+  };
+  await write("''");
+  const followed = await followFile(parseFlags(['--api-audiences=api']), file, {
+    clock,
+    lifetime: end,
+    log: (_message, _fields, error) => error !== undefined && told.push(error),
+  });
+  const nameNow = async (): Promise<string | undefined> => {
+    const verdict = await followed.authenticate(
+      await issuer.token({ exp: clock.now() / 1000 + 60 }),
+      api,
+    );
+    return verdict?.type === 'user' ? verdict.user.name : undefined;
+  };
+  const after = (result: 'success' | 'failure', times: number): Promise<void> =>
+    until(() => {
+      clock.advance(1_000);
+      const lines = followed.reloads.families().flatMap((family) => family.lines);
+      return lines.some(({ labels, value }) => labels['status'] === result && value === times);
+    });
+  await until(async () => (await nameNow()) === 'jane');
+  await write('new-', 'jwts: []');
+  await after('failure', 1);
+  expect(String(told[0])).toContain('strict decoding error: unknown field "jwts"');
+  expect(await nameNow()).toBe('jane');
+  await write('new-', 'anonymous: { enabled: true }');
+  await after('failure', 2);
+  expect(String(told[1])).toContain('anonymous: Forbidden: changed from initial configuration');
+  await write('new-');
+  await after('success', 1);
+  expect(await nameNow()).toBe('new-jane');
+  await rm(folder, { recursive: true });
+});

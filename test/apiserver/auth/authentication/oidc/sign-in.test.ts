@@ -1,0 +1,244 @@
+// Tokens of an OpenID Connect issuer: an issuer that speaks the protocol, a server that is told of it, and what comes of each token.
+import { createHmac } from 'node:crypto';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { exportSPKI } from 'jose';
+import { issuerKey, TestIssuer } from '../../../../support/issuer.js';
+import { TestServer } from '../../../../support/running-server.js';
+import { systemClock } from '../../../../../runtime/clock.js';
+
+interface Review {
+  readonly authenticated?: boolean;
+  readonly user: { readonly username?: string; readonly groups?: readonly string[] };
+  readonly error?: string;
+}
+
+/** As the server sees the token. It may have been started a moment before its issuer was found. */
+async function review(server: TestServer, token: string): Promise<Review> {
+  const asked = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
+  for (;;) {
+    const { json } = await server.post('/apis/authentication.k8s.io/v1/tokenreviews', asked);
+    const { status } = json as { status: Review }; // as: what a review answers
+    if (status.error?.includes('not initialized') !== true) return status;
+  }
+}
+
+const codeWith = async (server: TestServer, token: string, path = '/api'): Promise<number> => {
+  const headers = { authorization: `Bearer ${token}` };
+  return (await server.ask(path, { asAdmin: false, headers })).code;
+};
+
+const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
+
+let folder: string;
+let issuer: TestIssuer;
+const running: TestServer[] = [];
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'frontdesk-issuer-'));
+  issuer = await TestIssuer.start();
+  await writeFile(join(folder, 'ca.pem'), issuer.authority);
+});
+afterEach(async () => {
+  await Promise.all(running.splice(0).map((server) => server.stop()));
+});
+afterAll(async () => {
+  await issuer.stop();
+  await rm(folder, { recursive: true });
+});
+
+async function start(flags: readonly string[]): Promise<TestServer> {
+  const server = await TestServer.start(flags);
+  running.push(server);
+  return server;
+}
+
+const flags = (): string[] => [
+  `--oidc-issuer-url=${issuer.url}`,
+  '--oidc-client-id=cluster',
+  `--oidc-ca-file=${join(folder, 'ca.pem')}`,
+];
+
+async function configured(jwt: object, more: object = {}): Promise<TestServer> {
+  const file = join(folder, 'authentication.json');
+  await writeFile(file, configuration(jwt, more));
+  return start([`--authentication-config=${file}`]);
+}
+
+const configuration = (jwt: object, more: object = {}): string =>
+  JSON.stringify({
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'AuthenticationConfiguration',
+    jwt: [
+      {
+        issuer: { url: issuer.url, audiences: ['cluster'], certificateAuthority: issuer.authority },
+        claimMappings: { username: { claim: 'sub', prefix: '' } },
+        ...jwt,
+      },
+    ],
+    ...more,
+  });
+
+describe('the --oidc-* flags', () => {
+  it('let in who has a token of the issuer, by a name that is its own', async () => {
+    const server = await start([...flags(), '--oidc-groups-claim=groups']);
+    const token = await issuer.token({ groups: ['dev', 'ops'], jti: 'abc' });
+    expect(await review(server, token)).toEqual({
+      authenticated: true,
+      user: {
+        username: `${issuer.url}#jane`,
+        groups: ['dev', 'ops', 'system:authenticated'],
+        extra: { 'authentication.kubernetes.io/credential-id': ['JTI=abc'] },
+      },
+      audiences: ['https://kubernetes.default.svc.cluster.local'],
+    });
+    expect(await codeWith(server, token)).toBe(200);
+    expect(await codeWith(server, token, '/api/v1/nodes')).toBe(403);
+  });
+
+  it('say which claim is the name, what stands before it, and what else must be claimed', async () => {
+    const server = await start([
+      ...flags(),
+      '--oidc-username-claim=email',
+      '--oidc-groups-claim=role',
+      '--oidc-groups-prefix=oidc:',
+      '--oidc-required-claim=tenant=one',
+      '--oidc-required-claim=kind=person',
+    ]);
+    const claims = { email: 'jane@example.com', role: 'dev', tenant: 'one', kind: 'person' };
+    const { user } = await review(server, await issuer.token(claims));
+    expect(user).toMatchObject({
+      username: 'jane@example.com',
+      groups: ['oidc:dev', 'system:authenticated'],
+    });
+    const errorOf = async (more: object): Promise<string | undefined> =>
+      (await review(server, await issuer.token({ ...claims, ...more }))).error;
+    expect(await errorOf({ email_verified: false })).toContain('oidc: email not verified');
+    expect(await errorOf({ tenant: 'two' })).toContain(
+      'oidc: required claim tenant value does not match. Got = two, want = one',
+    );
+    expect(await errorOf({ kind: undefined })).toContain(
+      'oidc: required claim kind not present in ID token',
+    );
+    expect(await errorOf({ role: [5] })).toContain(
+      'oidc: parse groups claim "role": json: cannot unmarshal array into Go value of type string',
+    );
+    expect(await errorOf({ email: 7 })).toContain('oidc: parse username claims "email"');
+    const elsewhere = { role: undefined, _claim_names: { role: 'a' }, _claim_sources: { a: {} } };
+    expect(await errorOf(elsewhere)).toContain('could not expand distributed claims');
+  });
+});
+
+describe('a token', () => {
+  it('that is forged, too old, too new or for others lets nobody in', async () => {
+    const server = await start(flags());
+    const good = await issuer.token();
+    expect((await review(server, good)).authenticated).toBe(true);
+    const [head = '', payload = '', signature = ''] = good.split('.');
+    const now = Math.floor(systemClock.now() / 1000);
+    const stranger = await issuerKey('first');
+    const [own] = issuer.keys;
+    const secret = await exportSPKI(own!.publicKey); // there is one
+    const shared = `${encode({ alg: 'HS256', kid: 'first' })}.${payload}`;
+    const hmac = createHmac('sha256', secret).update(shared).digest('base64url');
+    const bad: Readonly<Record<string, [token: string, why: string]>> = {
+      'another key': [await issuer.token({}, { key: stranger }), 'failed to verify signature'],
+      'other claims': [
+        `${head}.${encode({ iss: issuer.url, aud: 'cluster', sub: 'root', exp: now + 60 })}.${signature}`,
+        'failed to verify signature',
+      ],
+      'no signature': [`${encode({ alg: 'none' })}.${payload}.`, 'unsupported algorithm'],
+      'the public key as a secret': [`${shared}.${hmac}`, 'unsupported algorithm'],
+      'no head': [`e30.${payload}.${signature}`, 'unsupported algorithm'],
+      expired: [await issuer.token({ exp: now - 5 }), 'oidc: token is expired (Token Expiry: '],
+      'without an end': [await issuer.token({ exp: undefined }), 'oidc: token is expired'],
+      'not yet valid': [await issuer.token({ nbf: now + 300 }), 'before the nbf (not before) time'],
+      'for others': [
+        await issuer.token({ aud: ['a', 'b'] }),
+        'oidc: expected audience "cluster" got ["a" "b"]',
+      ],
+      'for nobody': [await issuer.token({ aud: undefined }), 'oidc: expected audience'],
+      'an end that is no time': [await issuer.token({ exp: 'never' }), ''],
+      'another issuer': [
+        await issuer.token({ iss: 'https://example.com' }),
+        'invalid bearer token',
+      ],
+      huge: [await issuer.token({ pad: 'x'.repeat(70_000) }), 'invalid bearer token'],
+    };
+    for (const [what, [token, why]] of Object.entries(bad)) {
+      const { authenticated, error } = await review(server, token);
+      expect([what, authenticated, error]).toEqual([what, undefined, expect.stringContaining(why)]);
+      if (what !== 'huge') expect([what, await codeWith(server, token)]).toEqual([what, 401]);
+    }
+  });
+
+  it('with a key that nobody knows does not have the issuer asked each time', async () => {
+    const server = await start(flags());
+    const stranger = await issuerKey('stranger');
+    const token = await issuer.token({}, { key: stranger });
+    await review(server, token);
+    const before = issuer.asked.length;
+    await Promise.all(Array.from({ length: 20 }, () => codeWith(server, token)));
+    expect(issuer.asked.length).toBe(before);
+  });
+
+  it('may be signed with any of several keys without saying which', async () => {
+    const before = issuer.keys;
+    issuer.keys = [await issuerKey('a'), await issuerKey('b')];
+    const server = await start(flags());
+    const token = await issuer.token({}, { key: issuer.keys[1]!, kid: undefined }); // there are two
+    expect((await review(server, token)).authenticated).toBe(true);
+    issuer.keys = before;
+  });
+});
+
+describe('--authentication-config', () => {
+  it('maps claims by expressions, and refuses by rules', async () => {
+    const server = await configured({
+      claimMappings: {
+        username: { expression: '"ext:" + claims.sub' },
+        groups: { expression: 'claims.roles.split(",")' },
+        uid: { claim: 'oid' },
+        extra: [
+          { key: 'example.com/tenant', valueExpression: 'claims.example__dot__org__slash__tenant' },
+          { key: 'example.com/none', valueExpression: '""' },
+        ],
+      },
+      claimValidationRules: [
+        { expression: 'claims.exp - claims.iat <= 3600', message: 'an hour is enough' },
+        { claim: 'hd', requiredValue: 'example.com' },
+      ],
+      userValidationRules: [
+        { expression: "!user.username.startsWith('ext:system')", message: 'reserved' },
+      ],
+    });
+    const claims = { roles: 'a,b', oid: '7', 'example.org/tenant': ['t'], hd: 'example.com' };
+    const { user } = await review(server, await issuer.token(claims));
+    expect(user).toEqual({
+      username: 'ext:jane',
+      uid: '7',
+      groups: ['a', 'b', 'system:authenticated'],
+      extra: { 'example.com/tenant': ['t'] },
+    });
+    const errorOf = async (more: object): Promise<string | undefined> =>
+      (await review(server, await issuer.token({ ...claims, ...more }))).error;
+    expect(await errorOf({ iat: 0 })).toContain(
+      "validation expression 'claims.exp - claims.iat <= 3600' failed: an hour is enough",
+    );
+    expect(await errorOf({ sub: 'system:admin' })).toContain('failed: reserved');
+    expect(await errorOf({ roles: undefined })).toContain(
+      'error evaluating group claim expression: expression \'claims.roles.split(",")\' resulted in error: no such key: roles',
+    );
+  });
+
+  it('says which paths are open to anybody', async () => {
+    const more = { anonymous: { enabled: true, conditions: [{ path: '/livez' }] } };
+    const server = await configured({}, more);
+    const codes = ['/livez', '/readyz', '/version'].map(
+      async (path) => (await server.ask(path, { asAdmin: false })).code,
+    );
+    expect(await Promise.all(codes)).toEqual([200, 401, 401]);
+  });
+});

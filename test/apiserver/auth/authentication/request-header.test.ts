@@ -1,0 +1,202 @@
+// A proxy in front of the server says who its callers are, and is believed for its certificate.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { Agent, request } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { startCluster, type Cluster } from '../../../../apiserver/index.js';
+import {
+  createAuthority,
+  createClientCertificate,
+  type KeyPair,
+} from '../../../../apiserver/pki/certificates.js';
+import { systemTimeMs } from '../../../../store/index.js';
+import * as hierarchy from '../../../support/ca-hierarchy.js';
+import { credentialsOf, start } from '../../../support/cluster-in-process.js';
+import { createIntermediate } from '../../../support/intermediate-authority.js';
+
+const hourMs = 3_600_000;
+const nowMs = systemTimeMs();
+const validity = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + hourMs };
+const authority = createAuthority('proxies', validity);
+const proxy = (commonName: string): KeyPair => {
+  const subject = { commonName, organizations: ['system:masters'] };
+  return createClientCertificate(authority, 'proxies', subject, validity);
+};
+
+let folder = '';
+let cluster: Cluster;
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'frontdesk-proxy-'));
+  const requestheaderClientCaFile = join(folder, 'ca.crt');
+  await writeFile(requestheaderClientCaFile, authority.certificate);
+  const requestheaderAllowedNames = ['front'];
+  cluster = await startCluster({ requestheaderClientCaFile, requestheaderAllowedNames });
+});
+afterAll(async () => {
+  await cluster.stop();
+  await rm(folder, { recursive: true });
+});
+
+interface Who {
+  readonly code: number | undefined;
+  readonly user: unknown;
+}
+
+async function whoIs(
+  credentials: object,
+  headers: Readonly<Record<string, string | string[]>> = {},
+  { url } = cluster,
+): Promise<Who> {
+  const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
+  const options = { method: 'POST', rejectUnauthorized: false, agent: false, ...credentials };
+  const sent = { 'content-type': 'application/json', ...headers };
+  return new Promise((resolve, reject) => {
+    const asking = request(`${url}${path}`, { ...options, headers: sent });
+    asking.once('error', reject).once('response', (response) => {
+      let text = '';
+      response.on('data', (chunk: Buffer) => (text += chunk.toString()));
+      response.once('end', () => {
+        const { status } = JSON.parse(text) as { status: { userInfo?: unknown } };
+        resolve({ code: response.statusCode, user: status.userInfo });
+      });
+    });
+    asking.end('{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}');
+  });
+}
+
+const tls = ({ certificate, key }: KeyPair) => ({ cert: certificate, key });
+const ada = {
+  'X-Remote-User': 'ada',
+  'X-Remote-Group': ['ops', '', 'dev'],
+  'X-Remote-Extra-Example.com%2fTeam': 'blue',
+  'X-Remote-Extra-%65xample.com%2fteam': 'red',
+};
+
+it('speaks for its callers', async () => {
+  expect(await whoIs(tls(proxy('front')), ada)).toEqual({
+    code: 201,
+    user: {
+      username: 'ada',
+      groups: ['ops', 'dev', 'system:authenticated'],
+      extra: { 'example.com/team': ['blue', 'red'] },
+    },
+  });
+});
+
+it('speaks for callers whose names are not English, and for those whom it does not know', async () => {
+  // Node sends headers in the encoding of the body, which is UTF-8.
+  const named = await whoIs(tls(proxy('front')), { 'X-Remote-User': 'jürgen' });
+  expect(named.user).toMatchObject({ username: 'jürgen' });
+  const nobody = {
+    'X-Remote-User': 'system:anonymous',
+    'X-Remote-Group': 'system:unauthenticated',
+  };
+  // Users who are known may ask who they are.
+  expect((await whoIs(tls(proxy('front')), nobody)).code).toBe(403);
+});
+
+it('is nobody by itself, whatever its certificate says, nor under a name that is not allowed', async () => {
+  expect((await whoIs(tls(proxy('front')))).code).toBe(401);
+  expect((await whoIs(tls(proxy('other')), ada)).code).toBe(401);
+});
+
+it('is the only one who is believed', async () => {
+  const { user } = await whoIs(credentialsOf(cluster.kubeconfig), ada);
+  expect(user).toMatchObject({ username: 'kubernetes-admin' });
+  expect(await whoIs({}, ada)).toMatchObject({ code: 403 });
+});
+
+it('has a name that is allowed, where users have certificates of its authority', async () => {
+  const file = join(folder, 'ca.crt');
+  await expect(
+    startCluster({ requestheaderClientCaFile: file, clientCaFile: file }),
+  ).rejects.toThrow('users have certificates of this authority, too');
+});
+
+it('is one of those whose names are listed where users have certificates of its authority', async () => {
+  const file = join(folder, 'ca.crt');
+  const requestheaderAllowedNames = ['front'];
+  const shared = await start({
+    ...{ clientCaFile: file, requestheaderClientCaFile: file, requestheaderAllowedNames },
+  });
+  const nameOf = async (commonName: string, headers = {}): Promise<unknown> => {
+    const { user } = await whoIs(tls(proxy(commonName)), headers, shared);
+    return (user as { username?: string } | undefined)?.username; // as: a UserInfo
+  };
+  expect(await nameOf('eve', ada)).toBe('eve');
+  expect(await nameOf('front', ada)).toBe('ada');
+  expect(await nameOf('front')).toBe('front');
+});
+
+it('is no user whose authority is known by another, also when he comes again', async () => {
+  const root = { ...createAuthority('users', validity), commonName: 'users' };
+  const team = createIntermediate('team', root, validity);
+  const user = createClientCertificate(team, 'team', { commonName: 'eve' }, validity);
+  const clientCaFile = join(folder, 'users.crt');
+  await writeFile(clientCaFile, root.certificate);
+  const requestheaderClientCaFile = join(folder, 'ca.crt');
+  const open = await start({ clientCaFile, requestheaderClientCaFile });
+  // It remembers sessions.
+  const agent = new Agent();
+  const shown = { cert: user.certificate + team.certificate, key: user.key, agent };
+  const masters = { 'X-Remote-User': 'root', 'X-Remote-Group': 'system:masters' };
+  const seen = { code: 201, user: expect.objectContaining({ username: 'eve' }) as unknown };
+  for (let times = 0; times < 3; times++) expect(await whoIs(shown, masters, open)).toEqual(seen);
+});
+
+it('does not take a user for a proxy when the user presents a forged CA', async () => {
+  const users = createAuthority('users', validity);
+  const user = createClientCertificate(users, 'users', { commonName: 'eve' }, validity);
+  const forged = createIntermediate('users', { ...users, commonName: 'elsewhere' }, validity);
+  const clientCaFile = join(folder, 'users.crt');
+  await writeFile(clientCaFile, users.certificate);
+  const open = await start({ clientCaFile, requestheaderClientCaFile: join(folder, 'ca.crt') });
+  const shown = { cert: user.certificate + forged.certificate, key: user.key };
+  const masters = { 'X-Remote-User': 'root', 'X-Remote-Group': 'system:masters' };
+  expect((await whoIs(shown, masters, open)).user).toMatchObject({ username: 'eve' });
+});
+
+async function startTrusting(userCa, proxyCa) {
+  const clientCaFile = join(folder, 'user-bundle.crt');
+  const requestheaderClientCaFile = join(folder, 'proxy-bundle.crt');
+  await writeFile(clientCaFile, userCa);
+  await writeFile(requestheaderClientCaFile, proxyCa ?? '');
+  const server = await start({ clientCaFile, ...(proxyCa && { requestheaderClientCaFile }) });
+  return async (cert, key) => {
+    const { code, user } = await whoIs({ cert, key }, ada, server);
+    return user?.username ?? code;
+  };
+}
+
+it.each([
+  ['no front proxy', undefined, 401],
+  ['a front proxy under the sibling CA', hierarchy.sibling.certificate, 'ada'],
+])('trusts only the clients of an intermediate CA, with %s', async (_name, proxyCa, ofSibling) => {
+  const { clientOf, root, sibling, team } = hierarchy;
+  const identify = await startTrusting(team.certificate, proxyCa);
+  for (const [ca, expected] of [
+    [team, 'bob'],
+    [sibling, ofSibling],
+    [root, 401],
+  ]) {
+    const { cert, chain, key } = clientOf(ca);
+    expect([await identify(cert, key), await identify(chain, key)]).toEqual([expected, expected]);
+  }
+});
+
+it('trusts a client certificate that is in the bundle, but nothing that it has signed', async () => {
+  const { cert, key } = hierarchy.clientOf(hierarchy.team);
+  const identify = await startTrusting(cert, authority.certificate);
+  expect(await identify(cert, key)).toBe('bob');
+  const signed = hierarchy.clientOf({ certificate: cert, key, commonName: 'bob' }, 'eve');
+  expect(await identify(signed.chain, signed.key)).toBe(401);
+});
+
+it('rejects the clients of an expired intermediate CA', async () => {
+  const past = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2021, 0) };
+  const expired = { ...createIntermediate('old', hierarchy.root, past), commonName: 'old' };
+  const identify = await startTrusting(expired.certificate);
+  const { cert, key } = hierarchy.clientOf(expired);
+  expect(await identify(cert, key)).toBe(401);
+});

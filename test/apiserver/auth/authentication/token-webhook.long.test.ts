@@ -1,0 +1,283 @@
+// --authentication-token-webhook-config-file: a server that knows tokens which nobody else does.
+import { once, setMaxListeners } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import type { IncomingHttpHeaders } from 'node:http';
+import { Agent, createServer, type Server } from 'node:https';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as turn } from 'node:timers/promises';
+import { TLSSocket } from 'node:tls';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { TokenWebhook } from '../../../../apiserver/auth/authentication/token-webhook.js';
+import {
+  createAuthority,
+  createClientCertificate,
+  createServerCertificate,
+} from '../../../../apiserver/pki/certificates.js';
+import { laterTurn } from '../../../../runtime/scheduler/yield.js';
+import { WebhookClient } from '../../../../apiserver/webhook-client/webhook-client.js';
+import { systemClock } from '../../../../store/index.js';
+import { TestServer } from '../../../support/running-server.js';
+
+interface Review {
+  readonly apiVersion: string;
+  readonly spec: { readonly token: string; readonly audiences: readonly string[] };
+}
+
+const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
+
+let folder: string;
+let webhook: Server;
+let server: TestServer;
+interface Asked {
+  readonly review: Review;
+  readonly headers: IncomingHttpHeaders;
+  readonly path: string | undefined;
+  /** The common name of its certificate. */
+  readonly caller: unknown;
+}
+const asked: Asked[] = [];
+/** Answers that wait until they are given. */
+const held: (() => void)[] = [];
+
+const answers: Readonly<Record<string, object>> = {
+  known: {
+    authenticated: true,
+    user: { username: 'jane', uid: '7', groups: ['dev'], extra: { scope: ['read'] } },
+  },
+  elsewhere: { authenticated: true, user: { username: 'jane' }, audiences: ['others'] },
+  late: { authenticated: true, user: { username: 'jane' } },
+  stale: { error: 'this one is over' },
+  odd: { authenticated: true, user: { username: 'jane', groups: 'dev' } },
+  broken: { authenticated: true, user: { username: 'jane' } },
+  outcast: { authenticated: true, user: { username: 'eve', groups: ['system:unauthenticated'] } },
+};
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'frontdesk-webhook-'));
+  const authority = createAuthority('webhook-ca', valid);
+  const hosts = ['127.0.0.1'];
+  const own = createServerCertificate(authority, 'webhook-ca', 'webhook', hosts, valid);
+  const tls = { cert: own.certificate, key: own.key, ca: authority.certificate };
+  webhook = createServer({ ...tls, requestCert: true }, (request, response) => {
+    const { socket } = request;
+    const caller = socket instanceof TLSSocket && socket.getPeerCertificate().subject.CN;
+    const chunks: Buffer[] = [];
+    request.on('data', (chunk: Buffer) => chunks.push(chunk));
+    request.on('end', () => {
+      const review = JSON.parse(Buffer.concat(chunks).toString()) as Review; // as: what is sent
+      asked.push({ review, headers: request.headers, path: request.url, caller });
+      const { token } = review.spec;
+      if (token === 'broken' && asked.length === 1) response.statusCode = 500;
+      response.setHeader('Content-Type', 'application/json');
+      const answer = (): void => {
+        response.end(JSON.stringify({ ...review, status: answers[token] ?? {} }));
+      };
+      if (token.startsWith('held')) held.push(answer);
+      else answer();
+    });
+  });
+  await new Promise<void>((resolve) => webhook.listen(0, '127.0.0.1', resolve));
+  const { port } = webhook.address() as AddressInfo; // as: it listens
+  await writeFile(join(folder, 'ca.pem'), authority.certificate);
+  const subject = { commonName: 'apiserver' };
+  const shown = createClientCertificate(authority, 'webhook-ca', subject, valid);
+  await writeFile(join(folder, 'own.crt'), shown.certificate);
+  const key = Buffer.from(shown.key).toString('base64');
+  const kubeconfig = join(folder, 'webhook.yaml');
+  await writeFile(
+    kubeconfig,
+    `apiVersion: v1
+kind: Config
+current-context: webhook
+contexts: [{ name: webhook, context: { cluster: tokens, user: apiserver } }]
+clusters:
+- name: tokens
+  cluster: { server: 'https://127.0.0.1:${port}/authenticate', certificate-authority: ca.pem }
+users:
+- name: apiserver
+  user: { token: own, client-certificate: own.crt, client-key-data: ${key} }
+`,
+  );
+  server = await TestServer.start([
+    `--authentication-token-webhook-config-file=${kubeconfig}`,
+    '--authentication-token-webhook-version=v1',
+    '--api-audiences=api',
+  ]);
+});
+beforeEach(() => {
+  asked.length = 0;
+});
+afterAll(async () => {
+  await server.stop();
+  webhook.closeAllConnections();
+  webhook.close();
+  await rm(folder, { recursive: true });
+});
+
+const reviewed = async (token: string): Promise<unknown> => {
+  const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
+  return (await server.post('/apis/authentication.k8s.io/v1/tokenreviews', review)).json['status'];
+};
+
+describe('a token that nobody here knows', () => {
+  it('is shown to the webhook once, and lets in whom that names', async () => {
+    const headers = { authorization: 'Bearer known' };
+    const ask = { asAdmin: false, headers };
+    const codes = Array.from({ length: 5 }, async () => (await server.ask('/api', ask)).code);
+    expect(await Promise.all(codes)).toEqual([200, 200, 200, 200, 200]);
+    expect(await reviewed('known')).toEqual({
+      authenticated: true,
+      user: {
+        ...{ username: 'jane', uid: '7' },
+        groups: ['dev', 'system:authenticated'],
+        extra: { scope: ['read'] },
+      },
+      audiences: ['api'],
+    });
+    expect(asked).toHaveLength(1);
+    expect(asked[0]).toMatchObject({
+      ...{ path: '/authenticate', caller: 'apiserver' },
+      headers: { authorization: 'Bearer own' },
+      review: {
+        apiVersion: 'authentication.k8s.io/v1',
+        kind: 'TokenReview',
+        spec: { token: 'known', audiences: ['api'] },
+      },
+    });
+  });
+
+  it('may be for others, over, or nobody’s; that is remembered, too', async () => {
+    const nobody = { user: {}, error: 'invalid bearer token' };
+    expect(await reviewed('elsewhere')).toEqual(nobody);
+    expect(await reviewed('unknown')).toEqual(nobody);
+    expect(await reviewed('unknown')).toEqual(nobody);
+    expect(await reviewed('stale')).toEqual({
+      user: {},
+      error: '[invalid bearer token, this one is over]',
+    });
+    expect(asked).toHaveLength(3);
+  });
+
+  it('lets nobody in with facts that cannot be read, nor more groups than it says', async () => {
+    expect(await reviewed('odd')).toMatchObject({
+      error:
+        '[invalid bearer token, json: cannot unmarshal string into field status.user.groups of type list]',
+    });
+    expect(await reviewed('outcast')).toMatchObject({
+      user: { username: 'eve', groups: ['system:unauthenticated'] },
+    });
+  });
+
+  it('is remembered, however many are sent that are nobody’s', async () => {
+    expect(await reviewed('known')).toMatchObject({ authenticated: true });
+    const strange = Array.from({ length: 60 }, (_, at) => `${at}${'x'.repeat(60_000)}`);
+    await Promise.all(strange.map(reviewed));
+    asked.length = 0;
+    expect(await reviewed('known')).toMatchObject({ authenticated: true });
+    expect(asked).toHaveLength(0);
+  });
+
+  it('is shown to it again when it has failed', async () => {
+    expect(await reviewed('broken')).toMatchObject({ user: { username: 'jane' } });
+    expect(asked).toHaveLength(2);
+  });
+});
+
+it('a new token does not wait behind all those of somebody who sends many', async () => {
+  const codeFor = async (token: string, agent = server.nobody): Promise<number> => {
+    const headers = { authorization: `Bearer ${token}` };
+    return (await server.ask('/api', { agent, headers })).code;
+  };
+  const own = new Agent({ keepAlive: true, ca: server.authority });
+  await server.ask('/livez', { agent: own });
+  const many = Array.from({ length: 120 }, (_, at) => `held${at}`);
+  // So that all connections are there.
+  await Promise.all(many.map(() => server.ask('/livez', { asAdmin: false })));
+  const strangers = many.map((token) => codeFor(token));
+  while (asked.length < 64) await turn();
+  const codes: number[] = [];
+  const isAnswered = (count: number): boolean => codes.length >= count;
+  const late = codeFor('late', own).then((code) => codes.push(code));
+  let given = 0;
+  for (; !isAnswered(1); given++) {
+    const before = asked.length;
+    held.shift()?.();
+    while (asked.length === before && !isAnswered(1)) await turn();
+  }
+  expect(codes).toEqual([200]);
+  expect(given).toBeLessThan(40);
+  await late;
+  for (const stranger of strangers) void stranger.then((code) => codes.push(code));
+  while (!isAnswered(1 + strangers.length)) {
+    held.shift()?.();
+    await turn();
+  }
+  expect(new Set(codes)).toEqual(new Set([200, 401]));
+  own.destroy();
+});
+
+it('nor does a TokenReview wait behind all those of somebody else', async () => {
+  const reviewAs = (user: string, token: string): Promise<unknown> =>
+    server.post(
+      '/apis/authentication.k8s.io/v1/tokenreviews',
+      { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } },
+      { 'Impersonate-User': user, 'Impersonate-Group': 'system:masters' },
+    );
+  const places = Array.from({ length: 200 }, (_, at) => at);
+  // So that all connections are there.
+  await Promise.all([...places, 0].map(() => server.ask('/livez')));
+  const answered: string[] = [];
+  const ask = async (user: string, token: string): Promise<void> => {
+    await reviewAs(user, token);
+    answered.push(user);
+  };
+  const many = places.map((at) => ask('otto', `held by otto ${at}`));
+  while (held.length < 64) await turn();
+  const few = ask('anna', 'late for anna');
+  // By then hers is there, too.
+  await server.ask('/livez');
+  while (answered.length <= places.length) {
+    held.shift()?.();
+    await turn();
+  }
+  await Promise.all([...many, few]);
+  expect(answered.indexOf('anna')).toBeLessThan(150);
+});
+
+it('of many tokens that wait for a webhook which hangs, the last are refused', async () => {
+  const silent = createTcpServer().listen(0, '127.0.0.1');
+  await once(silent, 'listening');
+  const { port } = silent.address() as AddressInfo; // as: it listens
+  const end = new AbortController();
+  const judge = new TokenWebhook({
+    place: {
+      ...{ url: `https://127.0.0.1:${port}`, address: { host: '127.0.0.1', port } },
+      ...{ names: ['127.0.0.1'], authorities: undefined, isTrusted: true },
+    },
+    ...{ client: new WebhookClient(laterTurn), version: 'v1', audiences: ['api'] },
+    ...{ rememberedMs: 1_000, clock: systemClock, signal: end.signal },
+  });
+  setMaxListeners(0, end.signal);
+  const verdicts = Array.from({ length: 1_001 }, (_, at) => judge.authenticate(`${at}`, ['api']));
+  expect(await verdicts.at(-1)).toMatchObject({ why: expect.stringContaining('too many tokens') });
+  end.abort();
+  await Promise.all(verdicts);
+  silent.close();
+});
+
+it('a kubeconfig that cannot be used is a mistake at the start', async () => {
+  const path = join(folder, 'faulty.yaml');
+  const messageFor = async (text: string): Promise<string> => {
+    await writeFile(path, text);
+    const flag = `--authentication-token-webhook-config-file=${path}`;
+    const error: unknown = await TestServer.start([flag]).catch((reason: unknown) => reason);
+    return error instanceof Error ? error.message : '';
+  };
+  expect(await messageFor('kind: Config')).toContain('current-context is not set');
+  const plain = `current-context: a
+contexts: [{ name: a, context: { cluster: a } }]
+clusters: [{ name: a, cluster: { server: 'http://a' } }]`;
+  expect(await messageFor(plain)).toContain('expected a server with https, not "http://a"');
+});

@@ -1,0 +1,37 @@
+// Who was given what: a binding may name 20,000 subjects, and a subject may have 10,000 bindings.
+import { expect, it } from '@jest/globals';
+import { Grants, type Grant } from '../../../apiserver/auth/authorization/rbac/binding-index.js';
+
+const grantOf = (name: string, binding: string): readonly [Grant] => [
+  { role: { kind: 'Role', name, namespace: 'a' }, binding, subjectKind: 'User' },
+];
+
+const bindingsOf = (grants: Grants, subject: string): string[] =>
+  [...grants.of(subject)].map(({ binding }) => binding);
+
+it('subjects of one binding share what it gives them', () => {
+  const grants = new Grants();
+  const given = grantOf('reader', 'a/first');
+  for (const subject of ['eve', 'bob']) grants.add(subject, given);
+  const [[ofEve], [ofBob]] = [[...grants.of('eve')], [...grants.of('bob')]];
+  expect(ofEve).toBe(given[0]);
+  expect(ofBob).toBe(given[0]);
+  grants.remove('eve', given[0].role, 'a/first');
+  expect(grants.has('eve')).toBe(false);
+  expect(bindingsOf(grants, 'bob')).toEqual(['a/first']);
+});
+
+it.each([2, 8, 9, 50])(
+  'each of two roles is found once in %i bindings, until they are gone',
+  (count) => {
+    const grants = new Grants();
+    const given = Array.from({ length: count }, (_, at) => grantOf(`role${at % 2}`, `a/${at}`));
+    for (const one of given) grants.add('eve', one);
+    expect(bindingsOf(grants, 'eve')).toEqual(['a/0', 'a/1']);
+    const last = given.pop();
+    for (const [{ role, binding }] of given) grants.remove('eve', role, binding);
+    expect(bindingsOf(grants, 'eve')).toEqual([`a/${count - 1}`]);
+    if (last !== undefined) grants.remove('eve', last[0].role, last[0].binding);
+    expect(grants.isEmpty).toBe(true);
+  },
+);

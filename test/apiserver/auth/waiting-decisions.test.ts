@@ -1,0 +1,74 @@
+// Rights that come and go while a decision waits for a large role to be read.
+import { expect, it } from '@jest/globals';
+import { Rbac, type Followed } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
+import type { Told } from '../../../apiserver/storage/informer.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
+
+const clock = new SteppedClock(0);
+const anna = { name: 'anna', uid: '', groups: [], extra: {} };
+const about = { group: '', version: 'v1', plural: 'secrets', subresource: '', name: 'a' };
+const asked = { user: anna, verb: 'get', resource: { ...about, namespace: 'team' }, path: '' };
+
+const role = (verbs: readonly string[]) => ({
+  rules: [{ verbs, apiGroups: [''], resources: ['secrets'] }],
+});
+const binding = (kind: string, name: string) => ({
+  roleRef: { kind, name },
+  subjects: [{ kind: 'User', name: 'anna' }],
+});
+
+type Tell = (plural: string, path: string, before?: object, after?: object) => void;
+
+/** As if it followed the caches of a cluster. */
+async function start(): Promise<{ rbac: Rbac; tell: Tell }> {
+  const listeners = new Map<string, (change: Told) => void>();
+  const cacheOf = (plural: string) => ({
+    follow: ({ changed }: { changed: (change: Told) => void }) => {
+      listeners.set(plural, changed);
+      return Promise.resolve({ entries: [], stop: () => undefined });
+    },
+  });
+  const rbac = new Rbac(clock);
+  rbac.follow({
+    catalog: { find: (_group: string, _version: string, plural: string) => plural },
+    caches: { clock, for: cacheOf },
+    signal: new AbortController().signal,
+  } as unknown as Followed); // as: no more of them is looked at
+  await rbac.powerless([]);
+  const entryOf = (object: object | undefined, sizeBytes: number) =>
+    object && { sizeBytes, read: () => object };
+  const tell: Tell = (plural, path, before, after) => {
+    const sizeBytes = path.endsWith('large') ? 100_000 : 100;
+    const change = { path, before: entryOf(before, sizeBytes), after: entryOf(after, sizeBytes) };
+    listeners.get(plural)?.(change as unknown as Told); // as: no more of it is looked at
+  };
+  return { rbac, tell };
+}
+
+it('who is given a right anew before the old one is taken has it all the time', async () => {
+  const { rbac, tell } = await start();
+  tell('roles', 'team/large', undefined, role(['watch']));
+  for (const name of ['reader', 'other']) tell('clusterroles', name, undefined, role(['get']));
+  tell('rolebindings', 'team/a', undefined, binding('Role', 'large'));
+  tell('rolebindings', 'team/b', undefined, binding('ClusterRole', 'reader'));
+  const decision = rbac.authorize(asked);
+  expect(decision).toBeInstanceOf(Promise);
+  tell('clusterrolebindings', 'all', undefined, binding('ClusterRole', 'other'));
+  tell('rolebindings', 'team/b', binding('ClusterRole', 'reader'));
+  expect(await decision).toMatchObject({ allowed: true });
+  tell('clusterrolebindings', 'all', binding('ClusterRole', 'other'));
+  expect(await rbac.authorize(asked)).toMatchObject({ allowed: false });
+});
+
+it('whoever fills the room for Roles holds up nobody who has a large ClusterRole', async () => {
+  const { rbac, tell } = await start();
+  tell('clusterroles', 'large', undefined, role(['get']));
+  tell('clusterrolebindings', 'all', undefined, binding('ClusterRole', 'large'));
+  expect(await rbac.authorize(asked)).toMatchObject({ allowed: true });
+  const words = Array.from({ length: 300_000 }, (_, at) => `${at}`);
+  for (const name of ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']) {
+    tell('roles', `team/${name}`, undefined, role(words));
+    await rbac.rulesOfRole({ kind: 'Role', name, namespace: 'team' });
+  }
+  expect(rbac.authorize(asked)).toMatchObject({ allowed: true });
+});

@@ -1,0 +1,270 @@
+// A program elsewhere that is asked what users may do.
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { EventEmitter, once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { request } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { LogLine } from '../../../apiserver/index.js';
+import { start } from '../../support/cluster-in-process.js';
+import { PatientClock } from '../../support/deferred-timer-clock.js';
+import { ApiClient } from '../../support/api-client.js';
+import { configmaps, TestServer } from '../../support/running-server.js';
+import { certificateRequest } from '../../support/certificate-request.js';
+import {
+  startAccessWebhook,
+  type AccessWebhook,
+  type AskedSpec,
+} from '../../support/access-webhook.js';
+
+const maps = { apiVersion: 'v1', kind: 'ConfigMap' };
+let folder = '';
+let webhook: AccessWebhook;
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+  webhook = await startAccessWebhook(folder);
+});
+afterAll(async () => {
+  await webhook.close();
+  rmSync(folder, { recursive: true });
+});
+
+const yes = { allowed: true, reason: 'so be it' };
+const unknown = { allowed: false };
+
+const configOf = (webhooks: readonly object[], ...others: readonly object[]): string => {
+  const path = join(folder, `config-${Math.floor(performance.now() * 1000)}.json`);
+  writeFileSync(path, textOf(webhooks, ...others));
+  return path;
+};
+const textOf = (webhooks: readonly object[], ...others: readonly object[]): string =>
+  JSON.stringify({
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'AuthorizationConfiguration',
+    authorizers: [
+      ...webhooks.map((more, index) => ({
+        ...{ type: 'Webhook', name: `w${index}` },
+        webhook: {
+          ...{ timeout: '3s', subjectAccessReviewVersion: 'v1', failurePolicy: 'Deny' },
+          matchConditionSubjectAccessReviewVersion: 'v1',
+          connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: webhook.kubeconfig },
+          ...more,
+        },
+      })),
+      ...others,
+    ],
+  });
+
+describe('a webhook', () => {
+  it('is asked once for a while, with what was narrowed, and RBAC after it', async () => {
+    webhook.answer = ({ user }) => (user === 'anna' ? yes : unknown);
+    const cluster = await start({
+      authorizationMode: ['Webhook', 'RBAC'],
+      authorizationWebhookConfigFile: webhook.kubeconfig,
+      authorizationWebhookVersion: 'v1',
+    });
+    const options = { labelSelector: 'a in (b,c)', fieldSelector: 'metadata.namespace=x' };
+    for (let times = 0; times < 3; times++) await cluster.client('anna').list(maps, options);
+    const asked = webhook.specs.filter(({ user }) => user === 'anna');
+    expect(asked).toEqual([
+      {
+        user: 'anna',
+        groups: ['system:authenticated'],
+        resourceAttributes: {
+          ...{ verb: 'list', version: 'v1', resource: 'configmaps' },
+          fieldSelector: {
+            requirements: [{ key: 'metadata.namespace', operator: 'In', values: ['x'] }],
+          },
+          labelSelector: { requirements: [{ key: 'a', operator: 'In', values: ['b', 'c'] }] },
+        },
+      },
+    ]);
+    await expect(cluster.client('otto').list(maps)).rejects.toMatchObject({ code: 403 });
+  });
+
+  it('that says no is the last to be asked', async () => {
+    webhook.answer = () => ({ allowed: false, denied: true, reason: 'never' });
+    const always = { type: 'AlwaysAllow', name: 'all' };
+    const cluster = await start({ authorizationConfig: configOf([{}], always) });
+    const refusal = { message: expect.stringContaining('at the cluster scope: never') };
+    await expect(cluster.client('anna').list(maps)).rejects.toMatchObject(refusal);
+    // Also when it does not say what its answer is, and others would be asked if it failed.
+    webhook.namesKind = false;
+    const other = await start({
+      authorizationConfig: configOf([{ failurePolicy: 'NoOpinion' }], always),
+    });
+    await expect(other.client('anna').list(maps)).rejects.toMatchObject(refusal);
+    webhook.namesKind = true;
+  });
+
+  it('that says no in a way nobody can read is not passed over', async () => {
+    webhook.answer = () => ({ denied: 'true' });
+    const always = { type: 'AlwaysAllow', name: 'all' };
+    const cluster = await start({ authorizationConfig: configOf([{}], always) });
+    await expect(cluster.client('anna').list(maps)).rejects.toMatchObject({
+      message: expect.stringContaining('cannot unmarshal string into field status.denied'),
+    });
+  });
+
+  it('is asked only when its conditions hold, and those after it follow', async () => {
+    webhook.answer = () => yes;
+    const matchConditions = [
+      { expression: 'has(request.resourceAttributes)' },
+      { expression: "request.user == 'anna' && !('x' in request.groups)" },
+    ];
+    const cluster = await start({ authorizationConfig: configOf([{ matchConditions }]) });
+    expect((await cluster.client('anna').list(maps)).items).toBeDefined();
+    await expect(cluster.client('otto').list(maps)).rejects.toMatchObject({ code: 403 });
+  });
+
+  it('is not kept from others by somebody who asks for much', async () => {
+    webhook.answer = () => yes;
+    const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
+    const listMuch = (label: string, length: number): readonly Promise<unknown>[] =>
+      Array.from({ length }, (_, at) =>
+        cluster.client('otto').list(maps, { labelSelector: `${label}=${at}` }),
+      );
+    await Promise.all(listMuch('connected', 64));
+    const before = webhook.specs.length;
+    await Promise.all([...listMuch('a', 300), cluster.client('anna').list(maps)]);
+    const asked = webhook.specs.slice(before).map(({ user }) => user);
+    expect(asked.filter((user) => user === 'otto')).toHaveLength(300);
+    expect(asked.indexOf('anna')).toBeLessThan(100);
+  });
+
+  it('is asked about somebody in the place of who asks, and not in his', async () => {
+    webhook.answer = () => yes;
+    const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
+    const ask = (at: number): Promise<unknown> =>
+      cluster.client('otto').create({
+        ...{ apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview' },
+        spec: {
+          user: 'anna',
+          resourceAttributes: { verb: 'get', resource: 'pods', name: `${at}` },
+        },
+      });
+    await ask(0);
+    const before = webhook.specs.length;
+    webhook.answer = () => undefined;
+    for (let at = 1; at <= 64; at++) ask(at).catch(() => undefined);
+    while (webhook.specs.length < before + 64) await new Promise(setImmediate);
+    webhook.answer = () => yes;
+    expect((await cluster.client('anna').list(maps)).items).toBeDefined();
+  });
+
+  it('does not go on about a request whose client has left, nor does that keep its seat', async () => {
+    const server = await TestServer.start([
+      `--authorization-config=${configOf([{ timeout: '30s' }])}`,
+    ]);
+    const asked = new Promise<void>((resolve) => {
+      webhook.answer = ({ user }) => {
+        if (user !== 'system:anonymous') return yes;
+        resolve();
+        return undefined;
+      };
+    });
+    const sent = request(server.options(configmaps, { method: 'POST', asAdmin: false }));
+    sent.on('error', () => undefined).end('{}');
+    await asked;
+    const isAtWork = async (): Promise<boolean> =>
+      !/inflight_requests\{request_kind="mutating"\} 0/.test((await server.ask('/metrics')).text);
+    expect(await isAtWork()).toBe(true);
+    sent.destroy();
+    while (await isAtWork());
+    await server.stop();
+  });
+
+  it('that does not answer decides by its failure policy', async () => {
+    webhook.answer = () => undefined;
+    const always = { type: 'AlwaysAllow', name: 'all' };
+    const quick = { timeout: '50ms' };
+    const open = { ...quick, failurePolicy: 'NoOpinion' };
+    const lenient = await start({ authorizationConfig: configOf([open], always) });
+    expect((await lenient.client('anna').list(maps)).items).toBeDefined();
+    const strict = await start({ authorizationConfig: configOf([quick], always) });
+    await expect(strict.client('anna').list(maps)).rejects.toMatchObject({
+      code: 500,
+      message: expect.stringContaining('context deadline exceeded'),
+    });
+  });
+});
+
+it('is told all of who asks for a certificate that nobody has to approve', async () => {
+  const node = 'system:node:n1';
+  const asked = new Promise<AskedSpec>((resolve) => {
+    webhook.answer = (spec) => {
+      if (JSON.stringify(spec).includes('selfnodeclient')) resolve(spec);
+      return yes;
+    };
+  });
+  const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
+  const api = await ApiClient.fromKubeconfig(cluster.url, cluster.kubeconfigPath);
+  const signerName = 'kubernetes.io/kube-apiserver-client-kubelet';
+  const { request } = certificateRequest(node, 'system:nodes');
+  const made = await api.post(
+    '/apis/certificates.k8s.io/v1/certificatesigningrequests',
+    {
+      metadata: { name: 'n1' },
+      spec: { request, signerName, usages: ['digital signature', 'client auth'] },
+    },
+    { headers: { 'Impersonate-User': node, 'Impersonate-Extra-Scopes': 'few' } },
+  );
+  api.close();
+  expect(made.code).toBe(201);
+  expect(await asked).toMatchObject({ user: node, extra: { scopes: ['few'] } });
+});
+
+it('a file that changes is read again, and one that is wrong is not followed', async () => {
+  const told = new EventEmitter();
+  const path = configOf([], { type: 'AlwaysDeny', name: 'none' });
+  const log = ({ message }: LogLine): void => void told.emit(message);
+  const lookEveryMs = 5_000;
+  const clock = new PatientClock(lookEveryMs);
+  const cluster = await start({ authorizationConfig: path, log, clock });
+  const list = () => cluster.client('anna').list(maps);
+  await expect(list()).rejects.toMatchObject({ code: 403 });
+  const wasRead = once(told, 'changed file is in use');
+  writeFileSync(path, textOf([], { type: 'AlwaysAllow', name: 'all' }));
+  clock.pass(lookEveryMs);
+  await wasRead;
+  expect((await list()).items).toBeDefined();
+  const isWrong = once(told, 'changed file cannot be used');
+  writeFileSync(path, textOf([], { type: 'AlwaysDeny' }));
+  clock.pass(lookEveryMs);
+  await isWrong;
+  expect((await list()).items).toBeDefined();
+});
+
+it('ABAC goes by its file of policies', async () => {
+  const path = join(folder, 'policies.jsonl');
+  const apiVersion = 'abac.authorization.kubernetes.io/v1beta1';
+  const spec = { user: 'anna', namespace: '*', resource: 'configmaps', apiGroup: '*' };
+  const policy = { apiVersion, kind: 'Policy', spec: { ...spec, readonly: true } };
+  writeFileSync(path, `# reading\n${JSON.stringify(policy)}\n{"user":"otto"}\n`);
+  const cluster = await start({ authorizationMode: ['ABAC'], authorizationPolicyFile: path });
+  const map = { ...maps, metadata: { name: 'a' } };
+  expect((await cluster.client('anna').list(maps)).items).toBeDefined();
+  await expect(cluster.client('anna').create(map)).rejects.toMatchObject({
+    message: expect.stringContaining('No policy matched.'),
+  });
+  expect(await cluster.client('otto').create(map)).toBeDefined();
+  writeFileSync(path, '{"user":"otto","readonly":"true"}');
+  await expect(
+    start({ authorizationMode: ['ABAC'], authorizationPolicyFile: path }),
+  ).rejects.toThrow('line 1: json: cannot unmarshal string into field readonly of type bool');
+  writeFileSync(path, '{"user":');
+  await expect(
+    start({ authorizationMode: ['ABAC'], authorizationPolicyFile: path }),
+  ).rejects.toThrow('line 1: ');
+});
+
+it.each([
+  [{ timeout: '1m' }, 'authorizers[0]: timeout: must be > 0s and <= 30s'],
+  [{ failurePolicy: 'Perhaps' }, 'failurePolicy: expected NoOpinion or Deny'],
+  [{ matchConditions: [{ expression: 'request.usr' }] }, "undefined field 'usr'"],
+  [{ matchConditions: [{ expression: '1' }] }, 'must evaluate to bool but got int'],
+  [{ conections: {} }, 'unknown field "authorizers[0].webhook.conections"'],
+])('a configuration with %j ends the start', async (more, message) => {
+  await expect(start({ authorizationConfig: configOf([more]) })).rejects.toThrow(message);
+});

@@ -1,0 +1,108 @@
+// What viewers ask of several members, each with obstacles of its own.
+import { describe, expect, it } from '@jest/globals';
+import { LocalLink } from '../../../apiserver/console/member-link.js';
+import { Orders } from '../../../apiserver/console/control-commands.js';
+import type { Fact } from '../../../apiserver/console/events.js';
+import { Obstacles, Trace } from '../../../store/index.js';
+import { ManualClock } from '../../store/state/manual-clock.js';
+
+const names = ['member-1', 'member-2', 'member-3'] as const;
+
+function cluster(): { orders: Orders; obstacles: Obstacles[]; told: Fact[]; hold: () => void } {
+  const clock = new ManualClock();
+  const obstacles = names.map(() => new Obstacles(clock));
+  const links = names.map(
+    (name, at) =>
+      new LocalLink({
+        ...{ name, clock, trace: new Trace(clock), node: undefined },
+        ...{ obstacles: obstacles[at], nameOf: String },
+      }),
+  );
+  const told: Fact[] = [];
+  const orders = new Orders(
+    links,
+    undefined,
+    (fact) => {
+      told.push(fact);
+    },
+    () => clock.now(),
+  );
+  const [first] = obstacles;
+  first?.listen({
+    held: (write) => {
+      orders.hear({ type: 'held', at: 0, member: 'member-1', ...write });
+    },
+    released: (write) => {
+      orders.hear({ type: 'released', at: 0, member: 'member-1', ...write });
+    },
+  });
+  return {
+    ...{ orders, obstacles, told },
+    hold() {
+      orders.give({ type: 'hold', gate: 'transaction', client: 'kubectl' });
+      first?.meet('write', 'kubectl/v1');
+      void first?.at('transaction', 'write')?.catch(() => undefined);
+    },
+  };
+}
+
+const state = (member: string, now: 'gone' | 'paused' | 'runs'): Fact => ({
+  ...{ type: 'state', at: 0, member, state: now },
+});
+
+describe('a held write', () => {
+  it('makes all members patient, and opens the gate for the next at all of them', () => {
+    const { orders, obstacles, hold } = cluster();
+    hold();
+    expect(obstacles.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
+    expect(obstacles.map(({ armed }) => armed)).toEqual([[], [], []]);
+    orders.give({ type: 'release', id: 'write' });
+    expect(obstacles.map(({ isPatient }) => isPatient)).toEqual([false, false, false]);
+  });
+
+  it.each(['gone', 'paused'] as const)(
+    'is waited for by nobody when its member is %s: deadlines go on',
+    (now) => {
+      const { orders, obstacles, hold } = cluster();
+      hold();
+      orders.hear(state('member-1', now));
+      expect(obstacles[1]?.isPatient).toBe(false);
+    },
+  );
+});
+
+it('a member that was killed and is back knows where the next write is to be held', () => {
+  const { orders, obstacles } = cluster();
+  orders.give({ type: 'hold', gate: 'disk', client: 'kubectl' });
+  orders.hear(state('member-2', 'gone'));
+  obstacles[1]?.disarm('disk');
+  orders.hear(state('member-2', 'runs'));
+  expect(obstacles[1]?.armed).toEqual(['disk']);
+});
+
+it('faults are told to everybody, and mended', () => {
+  const { orders, obstacles, told } = cluster();
+  orders.give({ type: 'fault', member: 'member-2', fault: 'cut off' });
+  orders.give({ type: 'fault', member: 'member-3', fault: 'slow disk' });
+  expect([obstacles[1]?.isCutOff, obstacles[2]?.syncDelayMs]).toEqual([true, 400]);
+  orders.give({ type: 'mend', member: 'member-2' });
+  expect(obstacles[1]?.isCutOff).toBe(false);
+  expect(told.map((fact) => (fact.type === 'state' ? `${fact.member} ${fact.state}` : ''))).toEqual(
+    ['member-2 cut off', 'member-3 slow disk', 'member-2 runs'],
+  );
+});
+
+it('the leader that was struck can be mended as the leader, though nobody or another leads now', () => {
+  const { orders, obstacles } = cluster();
+  const figures = { term: 1, saved: 1, committed: 1, applied: 1, revision: 1 };
+  const leads = (member: string): void => {
+    const pulse = { type: 'pulse', role: 'leads', heardMs: 0, patienceMs: 0, ...figures } as const;
+    orders.hear({ at: 0, member, ...pulse });
+  };
+  leads('member-2');
+  orders.give({ type: 'fault', member: 'leader', fault: 'cut off' });
+  expect(obstacles[1]?.isCutOff).toBe(true);
+  leads('member-3');
+  orders.give({ type: 'mend', member: 'leader' });
+  expect(obstacles.map(({ isCutOff }) => isCutOff)).toEqual([false, false, false]);
+});

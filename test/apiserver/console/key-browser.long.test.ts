@@ -1,0 +1,246 @@
+// The keys as the page sees them, on a real server with bad input: many, large, forgotten, forbidden.
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { AtOnce } from '../../../apiserver/console/concurrency-limit.js';
+import { ConsoleServer } from '../../../apiserver/console/console-server.js';
+import { keyHistory } from '../../../apiserver/console/key-history.js';
+import { Registry } from '../../../apiserver/console/key-browser.js';
+import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
+import type { OpenedConsole } from '../../../apiserver/server/serving/console.js';
+import { resourcesOfKeys } from '../../../apiserver/server/serving/key-to-resource.js';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
+import { Catalog } from '../../../apiserver/kinds/resource-registry.js';
+import { KeyLayout } from '../../../apiserver/storage/keys.js';
+import { connectEtcd, systemClock } from '../../../store/index.js';
+import { startStore, type Store } from '../../../store/start-store.js';
+import { freePorts } from '../../support/free-ports.js';
+import { kinds } from '../../support/kinds.js';
+import { configmap, configmaps, TestServer } from '../../support/running-server.js';
+import { Viewer } from './viewer.js';
+
+interface Keys {
+  readonly revision: number;
+  readonly count: number;
+  readonly keys: readonly (readonly { readonly key: string; readonly summary: string }[])[];
+}
+interface Key {
+  readonly etcdctl: string;
+  readonly value?: string;
+  readonly isHidden?: boolean;
+  readonly history: readonly { readonly revision: number; readonly changes: readonly object[] }[];
+}
+
+let server: TestServer;
+let page: OpenedConsole;
+let viewer: Viewer;
+let etcdUrl: string;
+
+beforeAll(async () => {
+  const [port = 0] = await freePorts(1);
+  etcdUrl = `http://127.0.0.1:${port}`;
+  server = await TestServer.start([`--listen-client-urls=${etcdUrl}`]);
+  page = await server.server.openConsole({ port: 0, mayControl: true });
+  viewer = await Viewer.enter(page.newLink());
+});
+afterAll(() => server.stop());
+
+const at = (key: string, more = ''): string =>
+  `/key?key=${encodeURIComponent(`/registry/${key}`)}${more}`;
+
+describe('a key', () => {
+  it('shows its object as YAML, and how it came to be so', async () => {
+    await server.post(configmaps, configmap('told', { greeting: 'hello' }));
+    const patch = { method: 'PATCH', headers: { 'Content-Type': 'application/merge-patch+json' } };
+    await server.ask(`${configmaps}/told`, { ...patch, body: '{"data":{"greeting":"bye"}}' });
+    const { value, history } = await viewer.json<Key>(at('configmaps/default/told'));
+    expect(value).toMatch(/^ {2}greeting: bye$/m);
+    expect(history).toHaveLength(2);
+    expect(history[1]?.changes).toEqual([{ path: 'data.greeting', old: 'hello', new: 'bye' }]);
+  });
+
+  it('of a Secret is hidden until it is asked for, in its history, too', async () => {
+    // What kubectl apply sends holds all of it twice.
+    const metadata = { name: 's', annotations: { applied: 'password: c2VjcmV0' } };
+    const secret = { kind: 'Secret', metadata, data: { password: 'c2VjcmV0' } };
+    await server.post('/api/v1/namespaces/default/secrets', secret);
+    const { text } = await viewer.get(at('secrets/default/s'));
+    expect(text).toContain('"isHidden":true');
+    expect(text).not.toContain('c2VjcmV0');
+    expect((await viewer.json<Key>(at('secrets/default/s', '&reveal=1'))).value).toContain(
+      'c2VjcmV0',
+    );
+  });
+
+  it('with a name that a shell would carry out stands in quotes in the command for it', async () => {
+    const role = { kind: 'ClusterRole', metadata: { name: 'x;touch ${IFS}here' }, rules: [] };
+    await server.post('/apis/rbac.authorization.k8s.io/v1/clusterroles', role);
+    const { etcdctl } = await viewer.json<Key>(at('clusterroles/x;touch ${IFS}here'));
+    expect(etcdctl).toBe("etcdctl get '/registry/clusterroles/x;touch ${IFS}here'");
+  });
+
+  it('of a megabyte says so, and shows how it begins', async () => {
+    const made = await server.post(configmaps, configmap('big', { all: 'x'.repeat(1_000_000) }));
+    expect(made.code).toBe(201);
+    const { value = '' } = await viewer.json<Key>(at('configmaps/default/big'));
+    expect(value).toMatch(/^# 977 KiB: this is the first 64 KiB as it is stored\n\{"/);
+    expect(value.length).toBeLessThan(70_000);
+  });
+
+  it.each([
+    ['/key?key=/elsewhere', 404],
+    ['/key', 404],
+    ['/keys?revision=yesterday', 400],
+    ['/keys?revision=999999999', 400],
+  ])('%s is answered with %d', async (path, code) => {
+    expect(await viewer.get(path)).toMatchObject({ code });
+  });
+});
+
+it('a table shows the name of what cannot be read, and all the others', async () => {
+  const store = await connectEtcd({ endpoints: [etcdUrl] });
+  const key = new TextEncoder().encode('/registry/pods/kube-system/foreign');
+  const value = new TextEncoder().encode('k8s\0protobuf');
+  await store.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
+  await store.close();
+  const { rows } = await viewer.json<{ rows: string[][] }>(
+    '/table?folder=/registry/pods/kube-system/',
+  );
+  expect(rows.map(([name, ready]) => [name, ready])).toEqual([['foreign', '<unknown>']]);
+});
+
+describe('a page that asks without end', () => {
+  it('is told to wait, and holds up nobody', async () => {
+    const lists = new AtOnce(2);
+    const ends: (() => void)[] = [];
+    const list = (): Promise<void> => lists.run(() => new Promise((resolve) => ends.push(resolve)));
+    const running = [list(), list()];
+    await expect(list()).rejects.toThrow('wait a moment');
+    for (const end of ends) end();
+    await Promise.all(running);
+    const codes = Array.from({ length: 100 }, async () => (await viewer.get('/keys')).code);
+    expect(await server.ask('/api/v1/namespaces')).toMatchObject({ code: 200 });
+    expect([200, 429]).toEqual(expect.arrayContaining([...new Set(await Promise.all(codes))]));
+    expect(await viewer.get('/keys')).toMatchObject({ code: 200 });
+  });
+});
+
+describe('a moment', () => {
+  it('that was compacted is refused with the oldest there is', async () => {
+    const { revision } = await viewer.json<Keys>('/keys');
+    await server.post(configmaps, configmap('later'));
+    await viewer.give({ type: 'compact', revision: revision + 1 });
+    const { code, text } = await viewer.get(`/keys?revision=${revision}`);
+    expect(code).toBe(410);
+    expect(JSON.parse(text)).toEqual({
+      message: `this moment is compacted away: the oldest there is has revision ${revision + 1}`,
+      oldest: revision + 1,
+    });
+    const { keys } = await viewer.json<Keys>(`/keys?revision=${revision + 1}`);
+    expect(keys.flat().length).toBeGreaterThan(0);
+  });
+});
+
+describe('the history of a key with large values', () => {
+  it('has as many of the newest changes as fit into some megabytes', async () => {
+    const store = await startStore({ listenClientUrls: [] });
+    const key = new TextEncoder().encode('/registry/configmaps/default/large');
+    const valueBytes = 100_000;
+    for (let at = 0; at < 150; at++) {
+      const object = { metadata: {}, data: { at, all: 'x'.repeat(valueBytes) } };
+      const value = new TextEncoder().encode(JSON.stringify(object));
+      await store.kv.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
+    }
+    const { revision } = await store.kv.status();
+    const past = await keyHistory(store.kv, key, 1, revision);
+    const since = await keyHistory(store.kv, key, revision - 1, revision);
+    expect(since.map(({ changes }) => changes.length)).toEqual([0, 1]);
+    expect(past.at(-1)).toMatchObject({ revision, changes: [{ path: 'data.at', new: '149' }] });
+    expect(past.length).toBeGreaterThan(10);
+    expect(past.length * 2 * valueBytes).toBeLessThan(8 << 20);
+    await store.stop();
+  });
+});
+
+describe('a folder of 100,000 keys', () => {
+  let store: Store;
+  beforeAll(async () => {
+    store = await startStore({ listenClientUrls: [] });
+    const text = new TextEncoder();
+    for (let from = 0; from < 100_000; from += 100)
+      await store.kv.txn({
+        compare: [],
+        success: Array.from({ length: 100 }, (_, index) => ({
+          type: 'put' as const,
+          key: text.encode(`/registry/configmaps/default/c${from + index}`),
+          value: text.encode('{"kind":"ConfigMap"}'),
+        })),
+        failure: [],
+      });
+    await store.kv.txn({
+      compare: [],
+      success: [
+        { type: 'put', key: text.encode('/registry/pods/default/last'), value: text.encode('{}') },
+      ],
+      failure: [],
+    });
+  });
+  afterAll(() => store.stop());
+
+  it('is listed whole, in pages, and hides nothing behind it', async () => {
+    const names = new Set<string>();
+    let pages = 0;
+    for await (const { count, keys } of new Registry(store.kv, '/registry').keys(0, () => true)) {
+      expect(count).toBe(100_001);
+      expect(keys.length).toBeLessThanOrEqual(2_000);
+      for (const { key } of keys) names.add(key);
+      pages++;
+    }
+    expect(names.size).toBe(100_001);
+    expect(names).toContain('/registry/pods/default/last');
+    expect(pages).toBeGreaterThan(50);
+  });
+});
+
+describe('a viewer who may not read everything', () => {
+  /** As RBAC will be: this user may list configmaps of one namespace, and nodes. */
+  const authorizer: Authorizer = {
+    authorize: ({ resource }) => ({
+      allowed:
+        (resource?.plural === 'configmaps' && resource.namespace === 'default') ||
+        resource?.plural === 'nodes',
+      reason: '',
+    }),
+  };
+
+  it('sees neither keys, nor changes, nor requests of the rest', async () => {
+    const { recorded, link } = server.server;
+    const store = await connectEtcd({ endpoints: [etcdUrl] });
+    const resourceOf = resourcesOfKeys(new Catalog(builtInResources(kinds)), new KeyLayout());
+    const ada = { name: 'ada', uid: '', groups: [], extra: {} };
+    const restricted = await ConsoleServer.listen({
+      ...{ port: 0, store, keyRoot: '/registry', links: [link], clock: systemClock },
+      users: { authorizer, resourceOf, userOfToken: async () => Promise.resolve(ada) },
+      ...{ mayControl: true, remembers: false },
+    });
+    const { url } = await Viewer.enter(restricted.newLink());
+    const theirs = await Viewer.enter(new URL('/?token=ada', url).href);
+    const sight = await theirs.look();
+    await server.post('/api/v1/namespaces/default/secrets', {
+      ...configmap('hid'),
+      kind: 'Secret',
+    });
+    await server.post(configmaps, configmap('open'));
+    await sight.fact('changed', ({ changes }) => changes.some(({ key }) => key.endsWith('/open')));
+    const told = JSON.stringify(sight.facts);
+    expect(told).not.toContain('secrets');
+    expect(told).not.toContain('system:masters');
+    const { keys } = await theirs.json<Keys>('/keys');
+    expect(new Set(keys.flat().map(({ key }) => key.split('/')[2]))).toEqual(
+      new Set(['configmaps']),
+    );
+    expect(await theirs.get(at('secrets/default/hid'))).toMatchObject({ code: 404 });
+    expect(await theirs.give({ type: 'mend', member: recorded.name })).toMatchObject({ code: 403 });
+    theirs.leave();
+    await restricted.close();
+    await store.close();
+  });
+});

@@ -1,0 +1,56 @@
+// Where the followed request is on the line, from its beginning to its answer.
+import { describe, expect, test } from '@jest/globals';
+import { Director } from '../../../../apiserver/console/ui/playback/scheduler.js';
+import { layoutFor } from '../../../../apiserver/console/ui/view-model/timeline-layout.js';
+import { onLine } from '../../../../apiserver/console/ui/view-model/flow-position.js';
+import { lineLayout } from '../../../../apiserver/console/ui/view-model/flow-layout.js';
+import { Memory } from '../../../../apiserver/console/ui/state/event-store.js';
+import { pictureAt } from '../../../../apiserver/console/ui/view-model/frame.js';
+import { wholeStory } from './scripted-story.js';
+
+const director = new Director(new Memory());
+const { facts } = wholeStory();
+director.hear(facts);
+director.settle((facts.at(-1)?.at ?? 0) + 5000);
+const window = { width: 1280, height: 720, members: 3, isProjector: false, isOpen: false };
+const line = lineLayout(layoutFor(window));
+const [first] = director.programme.threads;
+
+function at(shown: number) {
+  const picture = pictureAt(director, shown, { columns: 9, rows: 4, watchers: 2 });
+  return picture.thread && onLine(line, picture, picture.thread);
+}
+
+describe('the line', () => {
+  test('leads from the client through the logs to the revision, and back', () => {
+    const [from, until] = [first?.from ?? 0, first?.until ?? 0];
+    const places = Array.from({ length: 60 }, (_, n) => at(from + ((until - from) * n) / 60));
+    const xs = places.map((place) => Math.round(place?.x ?? 0));
+    const farthest = xs.indexOf(Math.max(...xs));
+    expect(xs[0]).toBe(Math.round(line.stops.client));
+    expect(xs[farthest]).toBe(Math.round(line.revision));
+    expect(xs.slice(0, farthest + 1)).toEqual(xs.slice(0, farthest + 1).sort((a, b) => a - b));
+    expect(xs.at(-1)).toBe(Math.round(line.stops.client));
+  });
+
+  test('carries a capsule until it is an entry', () => {
+    expect(at((first?.from ?? 0) + 1)?.isCapsule).toBe(1);
+    expect(at((first?.until ?? 0) - 1)?.isCapsule).toBe(0);
+  });
+
+  test('has room for one, three and five members on every screen', () => {
+    for (const members of [0, 1, 3, 5])
+      for (const [width, height] of [
+        [1280, 720],
+        [1920, 1080],
+        [390, 844],
+      ] as const) {
+        const layout = layoutFor({ ...window, width, height, members });
+        const { members: ys, commandY, evidence } = lineLayout(layout);
+        expect(ys).toHaveLength(members);
+        expect(Math.max(0, ...ys)).toBeLessThan(layout.bar - 20);
+        expect(commandY).toBeLessThan(evidence.top);
+        expect(evidence.height).toBeGreaterThan(40);
+      }
+  });
+});

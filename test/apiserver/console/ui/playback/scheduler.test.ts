@@ -1,0 +1,181 @@
+// What is shown when, and with which words: the whole scripted story, laid out by the director.
+import { describe, expect, test } from '@jest/globals';
+import { Director, lookAheadMs } from '../../../../../apiserver/console/ui/playback/scheduler.js';
+import { Memory } from '../../../../../apiserver/console/ui/state/event-store.js';
+import { pictureAt, type Picture } from '../../../../../apiserver/console/ui/view-model/frame.js';
+import { wordsFor } from '../../../../../apiserver/console/ui/captions/select-caption.js';
+import { Script, web, wholeStory, type Write } from '../scripted-story.js';
+
+const view = { columns: 9, rows: 4, watchers: 2 };
+
+function direct(script: Script = wholeStory()): Director {
+  const director = new Director(new Memory());
+  director.hear(script.facts);
+  director.settle((script.facts.at(-1)?.at ?? 0) + 5000);
+  return director;
+}
+
+const director = direct();
+const { memory, programme } = director;
+const at = (shown: number): Picture => pictureAt(director, shown, view);
+/** The end of the sentence that begins so. */
+function endOf(say: string): number {
+  const { beats, end } = programme;
+  const index = beats.findIndex(({ from }) => wordsFor(memory, at(from)).say.startsWith(say));
+  expect({ say, index }).not.toEqual({ say, index: -1 });
+  return (beats[index + 1]?.from ?? end) - 0.05;
+}
+const sayings = programme.beats.map(({ from }) => wordsFor(memory, at(from)).say);
+
+test('what is too new for the moment that is shown waits, and is said to', () => {
+  const { facts } = wholeStory();
+  const last = facts.at(-1)?.at ?? 0;
+  const live = new Director(new Memory());
+  live.hear(facts);
+  live.settle(last + lookAheadMs / 2);
+  expect(live.isWaiting).toBe(true);
+  live.settle(last + lookAheadMs);
+  expect(live.isWaiting).toBe(false);
+});
+
+describe('the sentences', () => {
+  test('tell the story in its order', () => {
+    const told = [
+      'Ada asks for 3 × nginx:1.29.',
+      'What was left out is filled in.',
+      'Write it, unless somebody was faster.',
+      'Two of three disks have it. That is enough.',
+      'Now it is true: revision 11.',
+      'Ada has the answer after 10 ms.',
+      'A controller saw it and reports back.',
+      'Ben changes the Deployment web.',
+      'But the key has moved on to 12.',
+      'The leader dies.',
+      'The others hear no leader.',
+      'member-1 asks for votes.',
+      'member-1 leads now.',
+      'Now it is true: revision 13.',
+      'member-2 is back, four entries behind.',
+      'All three tell the same story.',
+    ];
+    let from = 0;
+    for (const say of told) {
+      const index = sayings.indexOf(say, from);
+      expect({ say, isThere: index >= 0 }).toEqual({ say, isThere: true });
+      from = index;
+    }
+  });
+
+  test('rest until they can be read', () => {
+    const { beats } = programme;
+    const short = beats.filter(({ from }, n) => (beats[n + 1]?.from ?? Infinity) - from < 1.2);
+    expect(short).toEqual([]);
+  });
+
+  test('a write of some milliseconds takes about ten seconds, the first one longer', () => {
+    const lasts = programme.threads.map(({ from, until }) => until - from);
+    expect(lasts[0]).toBeLessThan(25);
+    expect(lasts[1]).toBeGreaterThan(8);
+    expect(lasts[1]).toBeLessThan(13);
+  });
+});
+
+describe('what somebody asks for', () => {
+  const scale: Write = {
+    ...{ who: 'ada', agent: web.agent, method: 'PATCH', verb: 'patch', plural: 'deployments' },
+    ...{ name: 'web', subresource: '/scale', summary: '5 × nginx:1.29' },
+  };
+  const sayingsOf = (of: Director): string[] =>
+    of.programme.beats.map(({ from }) => wordsFor(of.memory, pictureAt(of, from, view)).say);
+
+  test('is followed when it writes, also while the same command is still seen to read', () => {
+    const script = new Script();
+    script.pulses();
+    script.wait(60_000).read(web);
+    const read = script.facts.length;
+    script.write(scale);
+    const late = new Director(new Memory());
+    late.hear(script.facts.slice(0, read));
+    late.settle((script.facts[read - 1]?.at ?? 0) + 200);
+    late.hear(script.facts.slice(read));
+    late.settle((script.facts.at(-1)?.at ?? 0) + 5000);
+    const told = sayingsOf(late);
+    expect(told[0]).toBe('Ada reads Deployment web.');
+    expect(told.at(-1)).toMatch(/^Ada has the answer after/);
+  });
+
+  test('has an end, also when there is no time to tell all of it', () => {
+    const script = new Script();
+    script.pulses();
+    script.wait(60_000).write(web);
+    script.wait(200).write(scale);
+    const hurried = direct(script);
+    expect(sayingsOf(hurried).slice(-2)).toEqual([
+      'Ada changes the Deployment web.',
+      expect.stringMatching(/^Ada has the answer after/),
+    ]);
+  });
+
+  test.each([
+    ['transaction', 'So the request ends here. It has written nothing.'],
+    ['disk', 'The write was on its way into the log already, and goes on without it.'],
+  ] as const)('ends when its client leaves while it is held: %s', (gate, more) => {
+    const script = new Script();
+    script.pulses();
+    const id = script.wait(60_000).begin(web);
+    script.say(1, { type: 'held', member: 'member-1', id, gate });
+    script.say(4000, { type: 'ended', member: 'member-1', id });
+    const left = direct(script);
+    const last = pictureAt(left, left.programme.beats.at(-1)?.from ?? 0, view);
+    expect(wordsFor(left.memory, last)).toMatchObject({
+      say: 'Ada did not wait for the answer.',
+      more,
+    });
+  });
+
+  test.each([
+    [404, 'There is no Deployment web.'],
+    [410, 'That is too long ago.'],
+  ])('is refused in words, also when it only reads: %d', (code, say) => {
+    const script = new Script();
+    script.pulses();
+    script.wait(60_000).read(web, code);
+    expect(sayingsOf(direct(script)).at(-1)).toBe(say);
+  });
+
+  test.each([
+    [web, 'kubectl apply -f …', 'file'],
+    [{ ...web, query: '?fieldManager=kubectl-create' }, 'kubectl create deployment', 'command'],
+  ])('comes from a file or from a command: %#', (write, command, from) => {
+    const script = new Script();
+    script.pulses();
+    script.wait(60_000).write(write);
+    const told = direct(script);
+    const first = pictureAt(told, told.programme.beats[0]?.from ?? 0, view);
+    const { more, evidence } = wordsFor(told.memory, first);
+    expect(more).toMatch(new RegExp(`^The ${from} becomes one request`));
+    expect(evidence?.columns[0]?.[0]?.text).toContain(command);
+  });
+});
+
+describe('the picture', () => {
+  test('shows two of three disks while the third still writes', () => {
+    const { columns, thread } = at(endOf('Two of three disks'));
+    expect(columns.at(-1)?.squares).toEqual(['committed', 'committed', 'sent']);
+    expect(thread?.to).toBe('log');
+  });
+
+  test('is the same whenever it is asked for', () => {
+    const shown = endOf('But the key has moved on');
+    const first = JSON.stringify(at(shown));
+    at(3);
+    expect(JSON.stringify(at(shown))).toBe(first);
+  });
+
+  test('a refused write makes no column', () => {
+    const before = endOf('Ben changes');
+    const after = at(before + 4);
+    expect(after.thread?.isRefused).toBe(true);
+    expect(after.columns.at(-1)?.column).toBe(at(before).columns.at(-1)?.column);
+  });
+});

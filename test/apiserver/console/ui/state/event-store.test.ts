@@ -1,0 +1,178 @@
+// What facts become: shared entries, early tellings, folders, streams, holds.
+import { describe, expect, test } from '@jest/globals';
+import { Director } from '../../../../../apiserver/console/ui/playback/scheduler.js';
+import { Memory } from '../../../../../apiserver/console/ui/state/event-store.js';
+import { registryList } from '../../../../../apiserver/console/ui/view-model/key-list.js';
+import { streamAt } from '../../../../../apiserver/console/ui/view-model/throughput.js';
+import { gateAt } from '../../../../../apiserver/console/ui/view-model/request-position.js';
+import { folded } from '../../../../../apiserver/console/ui/captions/selection.js';
+import { changesIn } from '../../../../../apiserver/console/ui/state/entry-revisions.js';
+import type { Fact, KeyChange } from '../../../../../apiserver/console/events.js';
+
+const member = 'member-1';
+const put = (key: string): KeyChange => ({
+  ...{ key, type: 'put', bytes: 100, version: 1, summary: '' },
+});
+const changed = (revision: number, key: string): Fact => ({
+  ...{ type: 'changed', at: revision, member: '', revision, changes: [put(key)], more: 0 },
+});
+const entry = (index: number, at: number): Fact => ({
+  ...{ type: 'entry', at, member, index, term: 2, bytes: 10, ids: [] },
+});
+
+function remember(...facts: readonly Fact[]): Memory {
+  const memory = new Memory();
+  for (const fact of facts) memory.hear(fact);
+  return memory;
+}
+
+describe('entries and revisions', () => {
+  test('writes that came together share a column, and each has its revision', () => {
+    const memory = remember(
+      entry(1, 1),
+      { type: 'applied', at: 2, member, index: 1, revision: 7 },
+      entry(2, 3),
+      { type: 'applied', at: 4, member, index: 2, revision: 9 },
+      changed(8, '/registry/pods/a'),
+      changed(9, '/registry/pods/b'),
+    );
+    expect(memory.placeOfRevision(8)).toBe(memory.placeOfRevision(9));
+    const column = memory.column(memory.placeOfRevision(9) ?? -1);
+    expect(column).toMatchObject({ firstRevision: 8, revision: 9 });
+    expect(column && changesIn(memory, column).changes).toHaveLength(2);
+  });
+
+  test('what a restored store leaves out belongs to no entry', () => {
+    const memory = remember(
+      entry(1, 1),
+      { type: 'applied', at: 2, member, index: 1, revision: 30 },
+      entry(2, 3),
+      { type: 'applied', at: 4, member, index: 2, revision: 1031 },
+    );
+    const column = memory.column(memory.placeOfRevision(1031) ?? -1);
+    expect(column).toMatchObject({ firstRevision: 1031, revision: 1031 });
+    expect(memory.placeOfRevision(500)).toBeUndefined();
+  });
+
+  test('an entry that changes no key has no revision', () => {
+    const memory = remember(
+      entry(1, 1),
+      { type: 'applied', at: 2, member, index: 1, revision: 7 },
+      entry(2, 3),
+      { type: 'applied', at: 4, member, index: 2, revision: 7 },
+    );
+    expect(memory.column(1)?.revision).toBeUndefined();
+  });
+
+  test('what a member that is behind catches up with is no news', () => {
+    const memory = remember(
+      entry(18, 1),
+      { type: 'applied', at: 2, member, index: 18, revision: 15 },
+      { ...entry(17, 3), member: 'member-2' },
+      { type: 'applied', at: 4, member: 'member-2', index: 17, revision: 10 },
+      entry(19, 5),
+      { type: 'applied', at: 6, member, index: 19, revision: 16 },
+    );
+    expect(memory.placeOfEntry(17)).toBeUndefined();
+    expect(memory.column(1)).toMatchObject({ index: 19, firstRevision: 16, revision: 16 });
+  });
+
+  test('who was told may be known before what has changed', () => {
+    const told: Fact = { type: 'told', at: 1, member, revision: 7, ids: ['w'], more: 0 };
+    const memory = remember(told, changed(7, '/registry/pods/a'));
+    expect(memory.revisions.get(7)).toMatchObject({ changes: [{ version: 1 }], told: { at: 1 } });
+  });
+});
+
+describe('the registry', () => {
+  const keys = Array.from({ length: 60 }, (_, n) => changed(n + 2, `/registry/pods/a/p-${n}`));
+  const memory = remember(...keys, changed(70, '/registry/nodes/one'));
+
+  test('is folded into folders with their counts and sizes', () => {
+    expect(registryList(memory, 70, '')).toEqual([
+      { key: '/registry/nodes/', count: 1, bytes: 100 },
+      { key: '/registry/pods/', count: 60, bytes: 6000 },
+    ]);
+  });
+
+  test('is what it was at a revision', () => {
+    expect(registryList(memory, 3, 'pods/').map(({ key }) => key)).toEqual([
+      '/registry/pods/a/p-0',
+      '/registry/pods/a/p-1',
+    ]);
+  });
+});
+
+describe('many requests', () => {
+  const rate = (at: number, from: string): Fact => ({
+    ...{ type: 'rate', at, member: from, requests: 200, writes: 50, followed: 50, overMs: 1000 },
+  });
+
+  test('are a stream of all members together, while they come', () => {
+    const memory = remember(entry(1, 1), rate(1000, member), rate(1100, 'member-2'));
+    expect(streamAt(memory, 900)).toBeUndefined();
+    expect(streamAt(memory, 1200)).toMatchObject({ perSecond: 400, writesPerSecond: 100 });
+    expect(streamAt(memory, 9000)).toBeUndefined();
+  });
+});
+
+describe('a write that is held', () => {
+  const id = 'r';
+  const about = { method: 'POST', path: '/api', agent: 'kubectl', verb: 'create' };
+  const request: Fact = {
+    ...{ type: 'request', at: 1, member, id, ...about, plural: 'pods', namespace: '', name: '' },
+  };
+
+  test('waits until it is let go', () => {
+    const memory = remember(
+      request,
+      { type: 'held', at: 2, member, id, gate: 'transaction' },
+      { type: 'released', at: 5, member, id, gate: 'transaction' },
+    );
+    const held = memory.requests.get(id);
+    expect(held && [1, 3, 6].map((at) => gateAt(memory, held, at))).toEqual([
+      undefined,
+      'transaction',
+      undefined,
+    ]);
+  });
+
+  test('is followed, whatever was followed until then', () => {
+    const director = new Director(new Memory());
+    const other = { ...request, id: 'other' };
+    const held: Fact = { type: 'held', at: 60, member, id, gate: 'transaction' };
+    director.hear([other, { ...request, at: 50 }, held]);
+    director.settle(10_000);
+    expect(director.programme.threads.map((thread) => thread.request)).toEqual(['other', id]);
+    expect(director.programme.beats.at(-1)).toMatchObject({ scene: 'held', request: id });
+  });
+
+  test('for the followers it waits until a majority counts', () => {
+    const memory = remember(
+      request,
+      { type: 'held', at: 2, member, id, gate: 'followers' },
+      { type: 'released', at: 2, member, id, gate: 'followers' },
+      { type: 'entry', at: 3, member, index: 1, term: 2, bytes: 10, ids: [id] },
+      { type: 'committed', at: 8, member, index: 1 },
+    );
+    const held = memory.requests.get(id);
+    expect(held && [5, 9].map((at) => gateAt(memory, held, at))).toEqual(['followers', undefined]);
+  });
+});
+
+test('what is longer than the object is one line of it', () => {
+  const yaml = [
+    'metadata:',
+    '  annotations:',
+    '    kubectl.kubernetes.io/last-applied-configuration: "{}"',
+    '  managedFields:',
+    '  - apiVersion: v1',
+    '    manager: kubectl',
+    '  name: web',
+    '',
+  ].join('\n');
+  expect(folded(yaml)).toBe(
+    'metadata:\n  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: …\n' +
+      '  managedFields: … 2 lines\n  name: web\n',
+  );
+});

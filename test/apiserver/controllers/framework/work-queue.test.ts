@@ -1,0 +1,41 @@
+// What the log hears of work that goes on failing.
+import { expect, it } from '@jest/globals';
+import type { ControllerContext } from '../../../../apiserver/controllers/framework/types.js';
+import { WorkQueue } from '../../../../apiserver/controllers/framework/work-queue.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+
+it('tells once what keeps failing, and what that is about', async () => {
+  const clock = new SteppedClock(0);
+  const told: unknown[] = [];
+  const report: ControllerContext['report'] = (error, about) => told.push([about, String(error)]);
+  const { signal } = new AbortController();
+  let tries = 0;
+  const work = (): Promise<void> => {
+    tries++;
+    return Promise.reject(new Error('not yet'));
+  };
+  new WorkQueue(work, { clock, signal, report }).add('secrets/team/kept', undefined);
+  while (tries < 8) {
+    await new Promise(setImmediate);
+    clock.advance(30_000);
+  }
+  expect(told).toEqual([['secrets/team/kept', 'Error: not yet']]);
+});
+
+it('tries once more, however often what fails was changed', async () => {
+  const clock = new SteppedClock(0);
+  const { signal } = new AbortController();
+  let tries = 0;
+  const work = (): Promise<void> => {
+    tries++;
+    return Promise.reject(new Error('not yet'));
+  };
+  const queue = new WorkQueue(work, { clock, signal, report: () => undefined });
+  for (let changes = 1; changes <= 20; changes++) {
+    queue.add('kept', undefined);
+    while (tries < changes || !queue.isIdle) await new Promise(setImmediate);
+  }
+  clock.advance(60_000);
+  for (let turns = 0; turns < 50; turns++) await new Promise(setImmediate);
+  expect(tries).toBe(21);
+});

@@ -1,0 +1,46 @@
+// What became of an object (/inspect/v1/changes), and how far back that is known: for whom.
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+
+const rbac = 'rbac.authorization.k8s.io';
+const bindings = `/apis/${rbac}/v1/namespaces/default/rolebindings`;
+
+let server: TestServer;
+beforeAll(async () => {
+  server = await TestServer.start();
+  await server.post(configmaps, configmap('settings', { colour: 'green' }));
+  await server.post(bindings, {
+    metadata: { name: 'viewers' },
+    roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'view' },
+    subjects: [{ kind: 'User', apiGroup: rbac, name: 'ada' }],
+  });
+});
+afterAll(() => server.stop());
+
+const ada = { headers: { 'Impersonate-User': 'ada' } };
+
+it('who may read an object is told what became of it', async () => {
+  const path = `/inspect/v1/changes?of=${configmaps}/settings`;
+  const { code, text } = await server.ask(path, ada);
+  expect([code, text]).toEqual([200, expect.stringContaining('"colour":"green"')]);
+  expect((await server.ask(path, { asAdmin: false })).code).toBe(403);
+});
+
+it('who may not is refused as for the object itself', async () => {
+  const secret = '/api/v1/namespaces/default/secrets/key';
+  const { code, json } = await server.ask(`/inspect/v1/changes?of=${secret}`, ada);
+  expect([code, json['message']]).toEqual([
+    403,
+    'secrets "key" is forbidden: User "ada" cannot get resource "secrets" in API group "" in the namespace "default"',
+  ]);
+  expect((await server.ask(secret, ada)).json['message']).toBe(json['message']);
+  const all = await server.ask('/inspect/v1/keys', ada);
+  expect(all.code).toBe(403);
+});
+
+it('a user without any role learns how far back the past goes, a stranger does not', async () => {
+  const path = '/inspect/v1/moment';
+  const { code, json } = await server.ask(path, { headers: { 'Impersonate-User': 'ben' } });
+  expect([code, json]).toEqual([200, expect.objectContaining({ oldest: 1 })]);
+  expect((await server.ask(path, { asAdmin: false })).code).toBe(403);
+});

@@ -1,0 +1,31 @@
+import { IncomingMessage, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
+import { expect, it } from '@jest/globals';
+import { Call } from '../../../../apiserver/http/request-context.js';
+import { setDeadline } from '../../../../apiserver/http/filters/deadline.js';
+import { statusReply } from '../../../../apiserver/http/filters/error-to-status.js';
+import { unauthorized } from '../../../../apiserver/apimachinery/api-error.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+
+function limitedCall(clock: SteppedClock): Call {
+  const request = new IncomingMessage(new Socket());
+  const call = new Call(request, new ServerResponse(request), clock);
+  void setDeadline(1000)(call);
+  return call;
+}
+
+it('a request that was refused at once is not stopped at its deadline', () => {
+  const clock = new SteppedClock(0);
+  const call = limitedCall(clock);
+  call.answer(statusReply(call, unauthorized()));
+  clock.advance(2000);
+  expect([call.code, call.signal.aborted]).toEqual([401, false]);
+});
+
+it('a request that is not answered in time is stopped, and answered 504 whatever comes of it later', () => {
+  const clock = new SteppedClock(0);
+  const call = limitedCall(clock);
+  clock.advance(2000);
+  call.answer(statusReply(call, unauthorized()));
+  expect([call.code, call.signal.aborted]).toEqual([504, true]);
+});

@@ -1,0 +1,19 @@
+import { IncomingMessage, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
+import { expect, it } from '@jest/globals';
+import { Call } from '../../../../apiserver/http/request-context.js';
+import { failureReply } from '../../../../apiserver/http/filters/error-to-status.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+
+it('work that was given up because the client has gone is no failure of the server', () => {
+  const request = new IncomingMessage(new Socket());
+  const call = new Call(request, new ServerResponse(request), new SteppedClock(0));
+  const logged: unknown[] = [];
+  const codeOf = (error: unknown): number =>
+    failureReply(call, error, (_message, failure) => logged.push(failure)).code;
+  const other = new Error('a fault');
+  expect(codeOf(other)).toBe(500);
+  call.abort();
+  expect([codeOf(call.signal.reason), codeOf(other)]).toEqual([504, 500]);
+  expect(logged).toEqual([other, other]);
+});

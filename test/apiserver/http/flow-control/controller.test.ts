@@ -1,0 +1,190 @@
+// Who gets a seat, and who comes next.
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { defaultFlowControl } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { Fairness, type FairnessParts } from '../../../../apiserver/http/flow-control/controller.js';
+import { dealHand } from '../../../../apiserver/http/flow-control/shuffle-sharding.js';
+import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
+import { Desk } from '../../../support/rest-fixture.js';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+
+const standing = defaultFlowControl('');
+let stored: number;
+let away: number;
+const open = (parts: Partial<FairnessParts> = {}): Fairness =>
+  new Fairness({
+    readingMax: 400,
+    writingMax: 200,
+    isFair: true,
+    standing,
+    away: () => away,
+    known: { objects: (_info, max) => Math.min(stored, max), watchers: () => 0 },
+    ...parts,
+  });
+
+beforeEach(() => {
+  stored = 0;
+  away = 0;
+});
+
+const pods = '/api/v1/namespaces/default/pods';
+const asked = (
+  name: string,
+  path = `${pods}/a`,
+  groups: readonly string[] = [],
+  method = 'GET',
+) => ({
+  user: { name, uid: '', groups: [...groups, 'system:authenticated'], extra: {} },
+  info: parseRequestInfo(method, path, ''),
+  search: '',
+  bodyBytes: 0,
+});
+const placeOf = ({ flow, level }: Ticket): string => `${flow.schema.name} > ${level.name}`;
+
+describe('a request belongs to', () => {
+  const nodes = ['system:nodes'];
+  const account = 'system:serviceaccount:kube-system:x';
+  const accounts = ['system:serviceaccounts'];
+  const lease = '/apis/coordination.k8s.io/v1/namespaces/default/leases/a';
+  it.each([
+    ['exempt > exempt', asked('root', pods, ['system:masters'])],
+    ['probes > exempt', asked('anna', '/readyz')],
+    ['probes > exempt', asked('anna', '/readyz/ping')],
+    ['global-default > global-default', asked('anna', '/version')],
+    ['global-default > global-default', asked('anna')],
+    ['system-leader-election > leader-election', asked(account, lease, accounts)],
+    ['kube-system-service-accounts > workload-high', asked(account, pods, accounts)],
+    ['service-accounts > workload-low', asked('system:serviceaccount:a:x', pods, accounts)],
+    ['system-node-high > node-high', asked('system:node:a', '/api/v1/nodes/a/status', nodes)],
+    ['system-nodes > system', asked('system:node:a', pods, nodes)],
+  ])('%s', (place, request) => {
+    expect(placeOf(open().enter(request, 0))).toBe(place);
+  });
+});
+
+it('seats are dealt as kube-apiserver deals them', () => {
+  const limits = open().levels.map(({ name, limits: { nominal, lower } }) => [
+    name,
+    nominal,
+    lower,
+  ]);
+  expect(Object.fromEntries(limits.map(([name, ...seats]) => [name, seats]))).toEqual({
+    exempt: [0, 0],
+    'catch-all': [13, 13],
+    'global-default': [49, 24],
+    'leader-election': [25, 25],
+    'node-high': [98, 73],
+    system: [74, 50],
+    'workload-high': [98, 49],
+    'workload-low': [245, 24],
+  });
+});
+
+describe('one with many requests', () => {
+  const lists = (fairness: Fairness, count: number): Ticket[] =>
+    Array.from({ length: count }, () => fairness.enter(asked('greedy', pods), 0));
+
+  it('waits, and in the end is refused, while another goes on', () => {
+    stored = 10_000;
+    const fairness = open();
+    const states = lists(fairness, 500).map(({ state }) => state);
+    expect(states.filter((state) => state === 'waiting')).toHaveLength(300);
+    expect(states.at(-1)).toBe('over');
+    expect(fairness.enter(asked('polite'), 0).state).toBe('running');
+  });
+
+  it('leaves the next seat to others', () => {
+    stored = 10_000;
+    const fairness = open();
+    const tickets = lists(fairness, 300);
+    const other = fairness.enter(asked('polite', pods), 1);
+    expect(other.state).toBe('waiting');
+    // Each has its seats for a while: the greedy one has had more.
+    for (const ticket of tickets.filter(({ state }) => state === 'running').slice(0, 2))
+      fairness.leave(ticket, 100);
+    expect(other.state).toBe('running');
+  });
+
+  it('has had what it still has, and waits behind who has had many small ones since', () => {
+    stored = 10_000;
+    const fairness = open();
+    const [first] = lists(fairness, 300);
+    for (let at = 0; at < 900; at += 3) fairness.leave(fairness.enter(asked('busy'), at), at + 3);
+    const other = fairness.enter(asked('busy', pods), 1_000);
+    expect(other.state).toBe('waiting');
+    fairness.leave(first!, 1_000); // there is one
+    expect(other.state).toBe('running');
+  });
+
+  it('gives back what its level has borrowed', () => {
+    const fairness = open();
+    const own = ['system:serviceaccounts'];
+    const ask = (at: number) => fairness.enter(asked('system:serviceaccount:a:x', pods, own), at);
+    const greedy = Array.from({ length: 600 }, () => fairness.enter(asked('greedy'), 0));
+    const running = greedy.filter(({ state }) => state === 'running');
+    expect(running.length).toBeGreaterThan(49);
+    const others = Array.from({ length: 100 }, () => ask(1));
+    const waiting = others.filter(({ state }) => state === 'waiting');
+    expect(waiting.length).toBeGreaterThan(0);
+    for (const ticket of running.slice(0, waiting.length)) fairness.leave(ticket, 2);
+    expect(waiting.every(({ state }) => state === 'running')).toBe(true);
+  });
+});
+
+it('a level that was deleted keeps no seats, though a request goes on in it', async () => {
+  const desk = await new Desk().open();
+  const group = 'flowcontrol.apiserver.k8s.io';
+  const levels = { group, resource: 'prioritylevelconfigurations' };
+  const limited = { nominalConcurrencyShares: 10_000, limitResponse: { type: 'Reject' } };
+  const wide = { metadata: { name: 'wide' }, spec: { type: 'Limited', limited } };
+  const subjects = [{ kind: 'User', user: { name: 'otto' } }];
+  const resourceRules = [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'], namespaces: ['*'] }];
+  const spec = {
+    priorityLevelConfiguration: { name: 'wide' },
+    rules: [{ subjects, resourceRules }],
+  };
+  await desk.create({ ...levels, body: wide });
+  for (const body of standing.filter(({ kind }) => kind === 'PriorityLevelConfiguration'))
+    await desk.create({ ...levels, body });
+  await desk.create({ group, resource: 'flowschemas', body: { metadata: { name: 'otto' }, spec } });
+  const fairness = open();
+  const { catalog, caches } = desk.deps;
+  fairness.follow({ catalog, caches, signal: desk.signal });
+  const levelOfNext = async (wanted: string): Promise<Ticket> => {
+    for (;;) {
+      const ticket = fairness.enter(asked('otto'), 0);
+      if (ticket.level.name === wanted) return ticket;
+      fairness.leave(ticket, 0);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  };
+  await levelOfNext('wide');
+  await desk.handle('delete', { ...levels, name: 'wide' });
+  await levelOfNext('catch-all');
+  const others = Array.from({ length: 200 }, () => fairness.enter(asked('anna'), 0));
+  expect(others.filter(({ state }) => state === 'running')).toHaveLength(200);
+  await desk.close();
+});
+
+it('who waits for a webhook leaves his seat to others meanwhile', () => {
+  const fairness = open({ readingMax: 1, writingMax: 1, isFair: false });
+  const write = () => fairness.enter(asked('anna', pods, [], 'POST'), 0).state;
+  expect([write(), write()]).toEqual(['running', 'over']);
+  away = 1;
+  expect(write()).toBe('running');
+});
+
+it('many small bodies of unknown length are not refused where nobody can wait', () => {
+  const fairness = open({ isFair: false });
+  const request = { ...asked('anna', pods, [], 'POST'), bodyBytes: undefined };
+  const states = Array.from({ length: 200 }, () => fairness.enter(request, 0).state);
+  expect(new Set(states)).toEqual(new Set(['running']));
+});
+
+it('a hand has different queues, the same for the same flow', () => {
+  const hand = dealHand('global-default\0anna', 128, 6);
+  expect(new Set(hand).size).toBe(6);
+  expect(hand.every((queue) => queue >= 0 && queue < 128)).toBe(true);
+  expect(dealHand('global-default\0anna', 128, 6)).toEqual(hand);
+  expect(dealHand('global-default\0otto', 128, 6)).not.toEqual(hand);
+  expect([...dealHand('all', 5, 5)].sort()).toEqual([0, 1, 2, 3, 4]);
+});

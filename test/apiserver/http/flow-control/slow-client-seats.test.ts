@@ -1,0 +1,73 @@
+// Who sends a body slowly, while others wait for seats.
+import { beforeEach, expect, it } from '@jest/globals';
+import { defaultFlowControl } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
+import { arrivingMs } from '../../../../apiserver/http/flow-control/slow-client-seats.js';
+import { Fairness } from '../../../../apiserver/http/flow-control/controller.js';
+import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
+import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+
+const pods = '/api/v1/namespaces/default/pods';
+let fairness: Fairness;
+let refused: Ticket[];
+
+beforeEach(() => {
+  refused = [];
+  fairness = new Fairness({
+    ...{ readingMax: 400, writingMax: 200, isFair: true, away: () => 0 },
+    standing: defaultFlowControl(''),
+    known: { objects: (_info, max) => Math.min(1_000, max), watchers: () => 0 },
+  });
+});
+
+const enter = (name: string, method: string, bodyBytes: number, atMs: number): Ticket => {
+  const user = { name, uid: '', groups: ['system:authenticated'], extra: {} };
+  const asked = { user, info: parseRequestInfo(method, pods, ''), search: '', bodyBytes };
+  return fairness.enter(asked, atMs);
+};
+
+/** Its body never comes. */
+function upload(name: string, atMs = 0): Ticket {
+  const ticket = enter(name, 'POST', 3_000_000, atMs);
+  if (ticket.state === 'running')
+    fairness.arrivals.add(ticket, atMs, () => {
+      refused.push(ticket);
+      fairness.leave(ticket, atMs);
+    });
+  return ticket;
+}
+
+it('gives way after a second, and no more than is needed', () => {
+  for (let count = 0; count < 100; count++) upload('greedy');
+  const list = enter('polite', 'GET', 0, 1);
+  fairness.arrivals.makeRoomFor(list, arrivingMs - 1);
+  expect(list.state).toBe('waiting');
+  fairness.arrivals.makeRoomFor(list, arrivingMs);
+  expect(list.state).toBe('running');
+  expect(refused).toHaveLength(1);
+});
+
+it('leaves each his oldest one: bodies come through a bad line one after the other', () => {
+  const [, second] = [upload('anna'), upload('anna'), upload('anna')];
+  for (let count = 0; count < 100; count++) enter('busy', 'GET', 0, 0);
+  const list = enter('polite', 'GET', 0, 1);
+  expect(list.state).toBe('waiting');
+  for (const times of [1, 2]) fairness.arrivals.makeRoomFor(list, times * arrivingMs);
+  expect(refused).toEqual([second]);
+});
+
+it('gives way to the first of each queue: who is behind him has his seats next', () => {
+  for (let count = 0; count < 100; count++) upload('greedy');
+  const lists = Array.from({ length: 20 }, () => enter('polite', 'GET', 0, 1));
+  const behind = lists.filter((list) => list.queue?.waiting[0] !== list);
+  expect(behind.length).toBeGreaterThan(10);
+  for (const list of behind) fairness.arrivals.makeRoomFor(list, arrivingMs);
+  expect(refused).toEqual([]);
+});
+
+it('does not give way to himself, nor to who keeps as much', () => {
+  for (let count = 0; count < 50; count++) for (const name of ['anna', 'otto']) upload(name);
+  const more = enter('anna', 'GET', 0, 1);
+  expect(more.state).toBe('waiting');
+  fairness.arrivals.makeRoomFor(more, 10 * arrivingMs);
+  expect(refused).toEqual([]);
+});

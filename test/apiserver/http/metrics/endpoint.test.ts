@@ -1,0 +1,46 @@
+// What /metrics says of requests: upstream's labels, each series once, and no more of them than there are kinds.
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+
+let server: TestServer;
+
+beforeAll(async () => {
+  server = await TestServer.start();
+});
+afterAll(() => server.stop());
+
+const lines = async (start: string): Promise<string[]> =>
+  (await server.ask('/metrics')).text.split('\n').filter((line) => line.startsWith(start));
+
+it('a request is counted by its code, and timed whatever its code', async () => {
+  await server.post(configmaps, configmap('a'));
+  await server.post(configmaps, configmap('a'));
+  const labels =
+    'component="apiserver",dry_run="",group="",resource="configmaps",scope="resource",subresource="",verb="POST",version="v1"';
+  expect(await lines('apiserver_request_total')).toEqual(
+    expect.arrayContaining([
+      `apiserver_request_total{code="201",${labels}} 1`,
+      `apiserver_request_total{code="409",${labels}} 1`,
+    ]),
+  );
+  expect(await lines('apiserver_request_duration_seconds_count')).toContain(
+    `apiserver_request_duration_seconds_count{${labels}} 2`,
+  );
+});
+
+it('no series comes twice', async () => {
+  const series = (await lines('apiserver_request')).map((line) => line.replace(/ \S+$/, ''));
+  expect(new Set(series).size).toBe(series.length);
+});
+
+it('paths that lead nowhere add nothing', async () => {
+  await server.ask('/apis/none/v1/things');
+  const before = (await lines('apiserver_request')).length;
+  await Promise.all(
+    Array.from({ length: 50 }, (_, i) =>
+      server.ask(`/apis/g${i}/v1/namespaces/n/x"${i}`, { asAdmin: i % 2 === 0 }),
+    ),
+  );
+  // What was refused for its credentials has a code of its own.
+  expect((await lines('apiserver_request')).length).toBeLessThanOrEqual(before + 1);
+});

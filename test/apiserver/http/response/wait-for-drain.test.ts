@@ -1,0 +1,29 @@
+// Waiting for readers that leave: see apiserver/http/response/wait-for-drain.ts.
+import { Writable } from 'node:stream';
+import { expect, it } from '@jest/globals';
+import { drained } from '../../../../apiserver/http/response/wait-for-drain.js';
+
+it('is over without an error when the client has gone with one', async () => {
+  const response = new Writable({ write: () => undefined });
+  response.on('error', () => undefined);
+  response.write('nobody reads this');
+  const over = drained(response);
+  response.destroy(new Error('read ECONNRESET'));
+  await expect(over).resolves.toBeUndefined();
+  expect(response.listenerCount('close')).toBe(0);
+});
+
+it('is over when there is room again', async () => {
+  let take = (): void => undefined;
+  const response = new Writable({
+    highWaterMark: 1,
+    write(_, __, done) {
+      take = done;
+    },
+  });
+  response.write('some');
+  const over = drained(response);
+  take();
+  await expect(over).resolves.toBeUndefined();
+  expect(response.listenerCount('drain')).toBe(0);
+});

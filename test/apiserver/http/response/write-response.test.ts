@@ -1,0 +1,32 @@
+// What is written for a client that does not read.
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { connect, type AddressInfo } from 'node:net';
+import { expect, it } from '@jest/globals';
+import { writeReply } from '../../../../apiserver/http/response/write-response.js';
+import type { Call } from '../../../../apiserver/http/request-context.js';
+import type { OutputLimits } from '../../../../apiserver/http/response/watch-stream.js';
+
+it('a large body waits for its reader in pieces', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1'); // as: it has a port
+  client.pause().write('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+  const asked = await once(server, 'request');
+  const [request, response] = asked as [IncomingMessage, ServerResponse]; // as: the event's
+  const call = { request, response, auditId: '', ticket: undefined, warnings: [] };
+  const body = new Uint8Array(64 * 1024 * 1024);
+  const written = writeReply(
+    call as unknown as Call, // as: no more of it is looked at
+    { type: 'bytes', code: 200, contentType: 'text/plain', body },
+    {} as OutputLimits, // as: those of watches
+  );
+  expect(response.writableLength).toBeLessThan(1024 * 1024);
+  let length = 0;
+  client.on('data', (bytes: Buffer) => (length += bytes.length)).resume();
+  const closed = once(client, 'close');
+  await written;
+  await closed;
+  expect(length).toBeGreaterThan(body.length);
+  server.close();
+});

@@ -1,0 +1,103 @@
+// What a GET gives as YAML, a create takes back, whatever characters are in it.
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import {
+  indentBytes,
+  indentChunks,
+  indentParts,
+} from '../../../../apiserver/http/response/json-body.js';
+import { listBody } from '../../../../apiserver/http/response/list-body.js';
+import { yamlList, yamlOf } from '../../../../apiserver/http/response/yaml-body.js';
+import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { ListPage } from '../../../../apiserver/storage/cache/watch-cache-types.js';
+import { decodeBody } from '../../../../apiserver/schema/decode.js';
+
+const bytes = (value: JsonObject): Uint8Array => Buffer.from(JSON.stringify(value));
+const throughYaml = (value: JsonObject): JsonObject =>
+  decodeBody(yamlOf(bytes(value)), 'application/yaml').value;
+
+/** Whole characters: half surrogate pairs are replaced where bodies are read. */
+const isWhole = (code: number): boolean => code < 0xd800 || code > 0xdfff;
+
+describe('YAML', () => {
+  // Controls, spaces and line ends of Unicode, private use, marks of byte order, what is no character.
+  const blocks = [0x00, 0x100, 0x1600, 0x2000, 0x3000, 0xd700, 0xe000, 0xfd00, 0xfe00, 0xff00];
+
+  it('carries characters of all sorts, alone and between others, in values and keys', () => {
+    for (const from of blocks) {
+      const codes = Array.from({ length: 0x100 }, (_, index) => from + index).filter(isWhole);
+      const texts = codes.map((code) => String.fromCharCode(code));
+      const value = {
+        alone: texts,
+        between: texts.map((text) => `a${text}b ${text}`),
+        keys: Object.fromEntries(texts.map((text) => [`${text}:`, text])),
+      };
+      expect(throughYaml(value)).toEqual(value);
+    }
+  });
+
+  it('carries any object', () => {
+    const odd = fc.constantFrom('\x7f', '\x85', '\u2028', '\ufeff', '\ufffe', '\n', ' ', '#', ': ');
+    const text = fc.string({ unit: fc.oneof(fc.string({ unit: 'binary', maxLength: 1 }), odd) });
+    const { tree } = fc.letrec((tie) => ({
+      tree: fc.oneof(
+        { maxDepth: 4 },
+        text,
+        fc.constantFrom('yes', 'null', '1', '1e3', '~', '<<', '=', '', '0x1', '- a', '---'),
+        fc.integer(),
+        fc.boolean(),
+        fc.array(tie('tree'), { maxLength: 4 }),
+        fc.dictionary(text, tie('tree'), { maxKeys: 4, noNullPrototype: true }),
+      ),
+    }));
+    fc.assert(
+      fc.property(tree, (value) => {
+        const object = { value } as JsonObject; // as: made of JSON
+        expect(throughYaml(object)).toEqual(JSON.parse(JSON.stringify(object)));
+      }),
+      { numRuns: 100 },
+    );
+  });
+
+  it('escapes what Go would read as something else', () => {
+    expect(stringifyYaml(['\x7f', '\x85', '\ufffe'])).toBe(
+      '- "\\u007f"\n- "\\u0085"\n- "\\ufffe"\n',
+    );
+  });
+
+  it('takes items with more lines than a call has room for arguments', () => {
+    const value = { items: [{ lines: Array.from({ length: 300_000 }, () => 1) }] };
+    expect(stringifyYaml(value)).toHaveLength(
+      'items:\n- lines:\n'.length + 300_000 * '  - 1\n'.length,
+    );
+  });
+});
+
+describe('a long list', () => {
+  const chunkMax = 300_000;
+  const entries = Array.from({ length: 2_000 }, (_, index) => ({
+    bytes: bytes({ kind: 'A', metadata: { name: `a-${index}` }, data: { text: 'é'.repeat(200) } }),
+  }));
+  const form = { kind: 'AList', apiVersion: 'v1', itemStart: '{"kind":"A"'.length };
+
+  it.each([0, 1, 2_000])('of %i items is written in chunks, as YAML and indented', (count) => {
+    // as: a list's body asks for no more of its entries
+    const page = { entries: entries.slice(0, count), revision: 7 } as unknown as ListPage;
+    const json = Buffer.concat([...listBody(form, page).chunks]);
+    const yaml = [...yamlList(listBody(form, page).chunks, 'items')];
+    expect(Buffer.concat(yaml).equals(yamlOf(json))).toBe(true);
+    const indented = [...indentChunks(listBody(form, page).chunks)];
+    expect(Buffer.concat(indented).equals(indentBytes(json))).toBe(true);
+    for (const chunk of [...yaml, ...indented]) expect(chunk.length).toBeLessThan(chunkMax);
+  });
+
+  it('of one long object is indented in parts', () => {
+    const object = {
+      list: Array.from({ length: 20_000 }, (_, index) => ({ index, a: ['{', {}] })),
+    };
+    const parts = [...indentParts(bytes(object))];
+    expect(Buffer.concat(parts).toString()).toBe(JSON.stringify(object, null, 2));
+    expect(parts.length).toBeGreaterThan(5);
+  });
+});

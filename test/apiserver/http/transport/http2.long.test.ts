@@ -1,0 +1,233 @@
+// HTTP/2 on the API's port: the same answers as over HTTP/1.1, hundreds of watches on one connection, and clients that misbehave.
+import assert from 'node:assert/strict';
+import { once, type EventEmitter } from 'node:events';
+import { constants } from 'node:http2';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { connect } from 'node:tls';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { Http2Client, readLines } from '../../../support/http2-client.js';
+import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
+
+const withHttp2 = '--disable-http2-serving=false';
+let server: TestServer;
+let client: Http2Client;
+
+beforeAll(async () => {
+  server = await TestServer.start([withHttp2, '--request-timeout=2s']);
+});
+afterAll(() => server.stop());
+beforeEach(async () => {
+  client = await Http2Client.connect(server);
+});
+afterEach(() => {
+  client.close();
+});
+
+const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+
+/** RFC 9113 §4.1 */
+function frame(type: number, flags: number, stream: number, payload = Buffer.alloc(0)): Buffer {
+  const head = Buffer.alloc(9);
+  head.writeUIntBE(payload.length, 0, 3);
+  head[3] = type;
+  head[4] = flags;
+  head.writeUInt32BE(stream, 5);
+  return Buffer.concat([head, payload]);
+}
+
+/** Not events.once, which fails with the error that comes before. */
+const closed = (connection: EventEmitter): Promise<void> =>
+  new Promise((resolve) => {
+    connection.once('close', resolve);
+  });
+
+describe('over HTTP/2', () => {
+  it('an object is created, read, changed, watched and deleted', async () => {
+    const path = `${configmaps}/verbs`;
+    expect((await client.post(configmaps, configmap('verbs', { v: '1' }))).code).toBe(201);
+    const read = await client.ask(path);
+    expect(read.text).toBe((await server.ask(path)).text);
+    const patched = await client.ask(path, {
+      method: 'PATCH',
+      headers: { 'content-type': 'application/merge-patch+json' },
+      body: '{"data":{"v":"2"}}',
+    });
+    expect(patched.json['data']).toEqual({ v: '2' });
+    const changed = JSON.stringify(configmap('verbs', { v: '3' }));
+    expect((await client.ask(path, { method: 'PUT', body: changed })).code).toBe(200);
+    expect((await client.ask(path, { method: 'HEAD' })).text).toBe('');
+    expect((await client.ask(path, { method: 'DELETE' })).code).toBe(200);
+    expect((await client.ask(path)).json).toMatchObject({ kind: 'Status', code: 404 });
+  });
+
+  it('pages outside the resources are answered, too', async () => {
+    for (const path of ['/healthz', '/version', '/metrics', '/openapi/v3', '/apis/apps/v1']) {
+      expect((await client.ask(path)).code).toBe(200);
+    }
+    expect((await client.ask('/')).json['paths']).toContain('/metrics');
+  });
+
+  it('the certificate says who asks, and headers who is meant', async () => {
+    const nobody = await Http2Client.connect(server, false);
+    expect((await nobody.ask(configmaps)).code).toBe(403);
+    nobody.close();
+    const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
+    const answer = await client.ask('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
+      method: 'POST',
+      headers: { 'impersonate-user': 'anna', 'impersonate-group': ['a', 'b'] },
+      body: JSON.stringify(review),
+    });
+    expect(answer.json['status']).toMatchObject({
+      userInfo: { username: 'anna', groups: ['a', 'b', 'system:authenticated'] },
+    });
+  });
+
+  it('a long list is the same, also compressed and in protobuf', async () => {
+    const text = 'ä'.repeat(2_000);
+    const names = Array.from({ length: 200 }, (_, i) => `long-${i}`);
+    await Promise.all(names.map((name) => client.post(configmaps, configmap(name, { text }))));
+    // Controllers go on writing, and a list tells of when it is.
+    const { metadata } = (await server.ask(configmaps)).json as {
+      metadata: { resourceVersion: string };
+    }; // as: a list's
+    const then = `${configmaps}?resourceVersionMatch=Exact&resourceVersion=${metadata.resourceVersion}`;
+    const over1 = await server.ask(then);
+    expect((await client.ask(then)).body.equals(over1.body)).toBe(true);
+    const gzip = await client.ask(then, { headers: { 'accept-encoding': 'gzip' } });
+    expect(gunzipSync(gzip.body).equals(over1.body)).toBe(true);
+    const headers = { accept: 'application/vnd.kubernetes.protobuf' };
+    const protobuf = await server.ask(then, { headers });
+    expect((await client.ask(then, { headers })).body.equals(protobuf.body)).toBe(true);
+  });
+
+  it('a body that is too long is refused while it is sent', async () => {
+    const answer = await client.ask(configmaps, {
+      method: 'POST',
+      body: Buffer.alloc(4 * 1024 * 1024, ' '),
+    });
+    expect(answer.code).toBe(413);
+    expect((await client.ask('/healthz')).code).toBe(200);
+  });
+
+  it('a body that never ends is answered at its deadline, and no other request', async () => {
+    const slow = client.session.request({ ':path': configmaps, ':method': 'POST' });
+    slow.write('{');
+    expect((await client.ask('/healthz')).code).toBe(200);
+    const [headers] = (await once(slow, 'response')) as [Record<string, unknown>]; // as: what it gives
+    expect(headers[':status']).toBe(504);
+    slow.resume();
+    await once(slow, 'close');
+    expect((await client.ask('/healthz')).code).toBe(200);
+  });
+
+  it('hundreds of watches share a connection', async () => {
+    const watches = Array.from({ length: 400 }, () =>
+      client.begin(`${configmaps}?watch=true&fieldSelector=metadata.name=seen`),
+    );
+    await Promise.all(watches.map((watch) => once(watch, 'response')));
+    await server.post(configmaps, configmap('seen'));
+    const lines = await Promise.all(
+      watches.map((watch) => readLines(watch, (text) => text.endsWith('\n'))),
+    );
+    expect(new Set(lines).size).toBe(1);
+    expect(lines[0]).toContain('"ADDED"');
+  });
+});
+
+describe('a client of HTTP/2', () => {
+  it('that does not read an answer loses it alone', async () => {
+    const big = { text: 'x'.repeat(1_000_000) };
+    for (const name of ['a', 'b', 'c']) await client.post(configmaps, configmap(name, big));
+    const unread = client.begin(configmaps);
+    unread.on('error', () => undefined);
+    await once(unread, 'close');
+    expect((await client.ask('/healthz')).code).toBe(200);
+  });
+
+  it('that does not read a watch loses it alone', async () => {
+    await client.post(configmaps, configmap('grows'));
+    const field = 'fieldSelector=metadata.name=grows';
+    const [unread, read] = [1, 2].map(() => client.begin(`${configmaps}?watch=true&${field}`));
+    assert(unread && read);
+    unread.on('error', () => undefined);
+    const isLost = closed(unread);
+    const lines = readLines(read, (text) => text.includes('4444'));
+    for (let i = 0; i < 5; i++) {
+      const body = JSON.stringify(configmap('grows', { text: String(i).repeat(900_000) }));
+      await client.ask(`${configmaps}/grows`, { method: 'PUT', body });
+    }
+    await Promise.all([lines, isLost]);
+    expect(unread.rstCode).toBe(constants.NGHTTP2_CANCEL);
+    read.destroy();
+  });
+
+  it('that resets all it asks for loses its connection, and nobody else', async () => {
+    const hostile = await Http2Client.connect(server);
+    const isGone = closed(hostile.session);
+    // nghttp2 lets 1,000 pass, then 33 a second.
+    for (let i = 0; i < 30 && !hostile.session.destroyed; i++) {
+      const streams = Array.from({ length: 100 }, () => hostile.begin(configmaps));
+      for (const stream of streams) stream.on('error', () => undefined);
+      await nextTurn();
+      for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
+      await nextTurn();
+    }
+    await isGone;
+    expect((await client.ask('/healthz')).code).toBe(200);
+  });
+
+  it('that sends too many headers loses that request', async () => {
+    const headers = Object.fromEntries(Array.from({ length: 2_100 }, (_, i) => [`h${i}`, '']));
+    const thrown = await once(client.begin('/healthz', { headers }), 'error');
+    expect(String(thrown[0])).toContain('ENHANCE_YOUR_CALM');
+    expect((await client.ask('/healthz')).code).toBe(200);
+  });
+
+  it.each([
+    ['pings', frame(6, 0, 0, Buffer.alloc(8))],
+    ['settings', frame(4, 0, 0)],
+    ['parts of one header', frame(9, 0, 1), frame(1, 0, 1, Buffer.from([0x82]))],
+  ])('that floods with %s loses its connection', async (_, part, first = Buffer.alloc(0)) => {
+    const socket = connect({
+      port: server.port,
+      host: '127.0.0.1',
+      rejectUnauthorized: false,
+      ALPNProtocols: ['h2'],
+    });
+    await once(socket, 'secureConnect');
+    socket.on('error', () => undefined);
+    const isGone = closed(socket);
+    socket.write(Buffer.concat([preface, frame(4, 0, 0), first]));
+    const many = Buffer.concat(Array.from({ length: 20_000 }, () => part));
+    for (let i = 0; i < 50 && !socket.destroyed; i++) {
+      socket.write(many);
+      await nextTurn();
+    }
+    socket.resume();
+    await isGone;
+  });
+});
+
+describe('a server that stops', () => {
+  it('ends watches and says goodbye', async () => {
+    const stopping = await TestServer.start([withHttp2]);
+    const last = await Http2Client.connect(stopping);
+    const watch = last.begin(`${configmaps}?watch=true`);
+    await once(watch, 'response');
+    const goodbye = once(last.session, 'goaway');
+    const ended = readLines(watch, () => false);
+    await stopping.stop();
+    expect((await goodbye)[0]).toBe(0);
+    await ended;
+    expect(watch.rstCode).toBe(0);
+  });
+});
+
+describe('HTTP/2', () => {
+  it('is not offered unless asked for', async () => {
+    const plain = await TestServer.start();
+    await expect(Http2Client.connect(plain)).rejects.toThrow();
+    await plain.stop();
+  });
+});

@@ -1,0 +1,217 @@
+// Watches over WebSocket, as fabric8's Java client asks for them.
+import { once } from 'node:events';
+import { Agent, request, type RequestOptions } from 'node:https';
+import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { connect } from 'node:tls';
+import { expect, it } from '@jest/globals';
+import type { Cluster } from '../../../../apiserver/index.js';
+import { configMap, credentialsOf, start } from '../../../support/cluster-in-process.js';
+
+const watchPath = '/api/v1/namespaces/default/configmaps?watch=true&fieldSelector=metadata.name=a';
+const upgrade = {
+  Connection: 'Upgrade',
+  Upgrade: 'websocket',
+  'Sec-WebSocket-Version': '13',
+  'Sec-WebSocket-Key': 'dGhlIHNhbXBsZSBub25jZQ==',
+};
+
+function ask(
+  cluster: Cluster,
+  path: string,
+  { body, ...options }: RequestOptions & { readonly body?: string } = {},
+) {
+  const { url, kubeconfig } = cluster;
+  const sent = request(`${url}${path}`, {
+    ...{ rejectUnauthorized: false, agent: false, headers: upgrade, ...credentialsOf(kubeconfig) },
+    ...options,
+  });
+  sent.end(body);
+  return sent;
+}
+
+/** What the server says next: of a message that begins with `start`, the text. */
+async function messageOf(socket: Duplex): Promise<string> {
+  const [head] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  expect(head.readUInt8(0)).toBe(0x81);
+  return head.subarray(head.readUInt8(1) === 126 ? 4 : 2).toString();
+}
+
+const masked = (opcode: number, text: string): Uint8Array =>
+  Buffer.from([0x80 | opcode, 0x80 | text.length, 0, 0, 0, 0, ...Buffer.from(text)]);
+
+it('each event is a message', async () => {
+  const cluster = await start();
+  const [response, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [
+    IncomingMessage,
+    Duplex,
+  ]; // as: the event's arguments
+  // The example of RFC 6455 §1.3.
+  expect(response.headers['sec-websocket-accept']).toBe('s3pPLMBiTxaQ9kYGzzhZRbK+xOo=');
+  for (const size of [0, 1_000]) {
+    const event = messageOf(socket);
+    const object = { ...configMap('a'), data: { text: 'x'.repeat(size) } };
+    await (size === 0 ? cluster.client().create(object) : cluster.client().patch(object, object));
+    const { type, object: seen } = JSON.parse(await event) as {
+      type: string;
+      object: typeof object;
+    }; // as: a watch event
+    expect([type, seen.data.text.length]).toEqual([size === 0 ? 'ADDED' : 'MODIFIED', size]);
+  }
+
+  socket.write(masked(1, 'nobody listens to this'));
+  socket.write(masked(9, 'there?'));
+  const [pong] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  expect(pong.toString('latin1')).toBe('\x8a\x06there?');
+
+  socket.write(masked(8, ''));
+  const [goodbye] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  expect(goodbye).toEqual(Buffer.of(0x88, 2, 0x03, 0xe8));
+  await once(socket, 'end');
+});
+
+interface Frame {
+  /** The opcode, and whether the message ends with it. */
+  readonly first: number;
+  readonly payload: Buffer;
+}
+
+/** Up to the last one of the first message. */
+async function framesOf(socket: Duplex): Promise<readonly Frame[]> {
+  const frames: Frame[] = [];
+  let held = Buffer.alloc(0);
+  for await (const bytes of socket as AsyncIterable<Buffer>) {
+    held = Buffer.concat([held, bytes]);
+    for (let size = sizesOf(held); size !== undefined; size = sizesOf(held)) {
+      const [start, end] = size;
+      const first = held.readUInt8(0);
+      frames.push({ first, payload: held.subarray(start, end) });
+      held = held.subarray(end);
+      if (first >= 0x80) return frames;
+    }
+  }
+  throw new Error('the message has no end');
+}
+
+/** Where a frame's payload begins and ends; undefined: not all of it is there. */
+function sizesOf(held: Buffer): readonly [number, number] | undefined {
+  if (held.length < 10) return undefined;
+  const short = held.readUInt8(1);
+  const start = short === 127 ? 10 : short === 126 ? 4 : 2;
+  const size = short === 127 ? held.readUInt32BE(6) : short === 126 ? held.readUInt16BE(2) : short;
+  return held.length < start + size ? undefined : [start, start + size];
+}
+
+it('a long event is one message, too', async () => {
+  const cluster = await start();
+  const object = { ...configMap('a'), data: { text: 'x'.repeat(300_000) } };
+  await cluster.client().create(object);
+  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex]; // as: the event's arguments
+  const frames = await framesOf(socket);
+  expect(frames.map(({ first }) => first)).toEqual([0x01, ...frames.slice(2).map(() => 0), 0x80]);
+  const event = Buffer.concat(frames.map(({ payload }) => payload)).toString();
+  expect(JSON.parse(event)).toMatchObject({ type: 'ADDED', object: { data: object.data } });
+});
+
+it('of pings that come at once the last is answered', async () => {
+  const cluster = await start();
+  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex]; // as: the event's arguments
+  const pings = Array.from({ length: 100 }, (_, i) => masked(9, String(i)));
+  socket.write(Buffer.concat([...pings, masked(8, '')]));
+  const heard: Buffer[] = [];
+  for await (const bytes of socket as AsyncIterable<Buffer>) heard.push(bytes);
+  expect(Buffer.concat(heard).toString('latin1')).toBe('\x8a\x0299\x88\x02\x03\xe8');
+});
+
+it('a page names its token among the protocols', async () => {
+  const cluster = await start();
+  const admin = cluster.client();
+  const robot = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
+  await admin.create(robot);
+  const rbac = 'rbac.authorization.k8s.io';
+  await admin.create({
+    ...{ apiVersion: `${rbac}/v1`, kind: 'RoleBinding', metadata: { name: 'robot' } },
+    roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'view' },
+    subjects: [{ kind: 'ServiceAccount', name: 'robot', namespace: 'default' }],
+  });
+  const { status } = await admin
+    .subresource(robot, 'token')
+    .create<{ status: { token: string } }>({ kind: 'TokenRequest' });
+  const named = (token: string): string =>
+    `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString('base64url')}`;
+  const offering = (protocols: string) => {
+    const headers = { ...upgrade, 'Sec-WebSocket-Protocol': protocols };
+    return ask(cluster, watchPath, { cert: undefined, key: undefined, headers });
+  };
+  const [response, socket] = (await once(
+    offering(`${named(status.token)}, k8s.io`),
+    'upgrade',
+  )) as [IncomingMessage, Duplex]; // as: the event's arguments
+  expect(response.headers['sec-websocket-protocol']).toBe('k8s.io');
+  socket.destroy();
+  for (const protocols of [named(status.token), `${named('guessed')}, k8s.io`]) {
+    const [refused] = (await once(offering(protocols), 'response')) as [IncomingMessage]; // as: the event's argument
+    refused.destroy();
+    expect(refused.statusCode).toBe(401);
+  }
+});
+
+it('what a client says too early is not answered in front of the head', async () => {
+  const { url, kubeconfig } = await start();
+  const { hostname: host, port } = new URL(url);
+  const credentials = credentialsOf(kubeconfig);
+  const socket = connect({ host, port: Number(port), rejectUnauthorized: false, ...credentials });
+  const head = Object.entries({ Host: host, ...upgrade }).map(
+    ([name, value]) => `${name}: ${value}`,
+  );
+  const request = [`GET ${watchPath} HTTP/1.1`, ...head, '', ''].join('\r\n');
+  socket.write(Buffer.concat([Buffer.from(request), masked(9, 'there?')]));
+  const [answer] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  expect(answer.toString('latin1')).toMatch(/^HTTP\/1\.1 101 /);
+  socket.destroy();
+});
+
+it('whoever is refused, or asks for another protocol, gets an answer in HTTP', async () => {
+  const cluster = await start();
+  const codeOf = async (path: string, options: RequestOptions): Promise<number | undefined> => {
+    const [response] = (await once(ask(cluster, path, options), 'response')) as [IncomingMessage]; // as: the event's argument
+    response.destroy();
+    return response.statusCode;
+  };
+  const stranger = credentialsOf(await cluster.addUser({ name: 'bob' }));
+  expect(await codeOf(watchPath, stranger)).toBe(403);
+  // A page of somebody else could read a WebSocket, but not this.
+  for (const Origin of ['https://evil.example', cluster.url.replace('https:', 'http:')])
+    expect(await codeOf(watchPath, { headers: { ...upgrade, Origin } })).toBe(200);
+  expect(await codeOf('/api/v1/pods', {})).toBe(200);
+  const headers = { Connection: 'Upgrade', Upgrade: 'SPDY/3.1' };
+  const exec = '/api/v1/namespaces/default/pods/none/exec?command=ls';
+  expect(await codeOf(exec, { method: 'POST', headers })).toBe(404);
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  for (const name of ['a', 'b']) {
+    const sent = ask(cluster, '/api/v1/namespaces/default/configmaps', {
+      ...{ method: 'POST', agent, headers: { ...headers, 'Content-Type': 'application/json' } },
+      body: JSON.stringify(configMap(name)),
+    });
+    const [response] = (await once(sent, 'response')) as [IncomingMessage]; // as: the event's argument
+    response.resume();
+    expect(response.statusCode).toBe(201);
+  }
+  agent.destroy();
+});
+
+it('who leaves before the answer, without credentials too, ends nothing but his connection', async () => {
+  const cluster = await start();
+  const { port } = new URL(cluster.url);
+  const lines = Object.entries(upgrade).map(([name, value]) => `${name}: ${value}\r\n`);
+  const leave = async (): Promise<void> => {
+    const socket = connect({ port: Number(port), rejectUnauthorized: false });
+    await once(socket, 'secureConnect');
+    socket.write(`GET ${watchPath} HTTP/1.1\r\nHost: a\r\n${lines.join('')}\r\n`, () =>
+      setImmediate(() => socket.destroy()),
+    );
+    await once(socket, 'close');
+  };
+  for (let round = 0; round < 10; round++) await Promise.all(Array.from({ length: 10 }, leave));
+  expect(await cluster.client().list({ apiVersion: 'v1', kind: 'ConfigMap' })).toBeDefined();
+});

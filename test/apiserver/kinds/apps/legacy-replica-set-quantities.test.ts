@@ -1,0 +1,42 @@
+// A ReplicaSet has the template that its Deployment has from an earlier version: else the Deployment would make others without end.
+import { expect, it } from '@jest/globals';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
+import { kinds } from '../../../support/kinds.js';
+import { created, objectOf } from '../support.js';
+
+const sets = builtInResources(kinds).find(({ kind }) => kind === 'ReplicaSet')?.strategy ?? {};
+const madeBy = (kind: string): KubeObject => {
+  const container: JsonObject = {
+    ...{ name: 'a', image: 'i:1', lifecycle: { stopSignal: 'SIGUSR1' } },
+    resources: { requests: { cpu: '62500u', memory: '1024Mi' } },
+  };
+  const claim = { resources: { requests: { storage: '1000500u' } }, dataSource: { kind: 'A' } };
+  const volumes = [{ name: 'v', ephemeral: { volumeClaimTemplate: { spec: claim } } }];
+  const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [container], volumes } };
+  const selector = { matchLabels: { a: 'b' } };
+  const set = objectOf('ReplicaSet', 'r', { spec: { selector, template } });
+  set.metadata.ownerReferences = [
+    { apiVersion: 'apps/v1', kind, name: 'd', uid: 'u', controller: true },
+  ];
+  return created(sets, set);
+};
+const path = 'spec.template.spec.containers.0';
+const claimPath = 'spec.template.spec.volumes.0.ephemeral.volumeClaimTemplate.spec';
+
+it('one of a Deployment', () => {
+  const set = madeBy('Deployment');
+  expect(set).toHaveProperty(`${path}.resources.requests`, { cpu: '62500u', memory: '1Gi' });
+  expect(set).toHaveProperty(`${path}.lifecycle`, { stopSignal: 'SIGUSR1' });
+  expect(set).toHaveProperty(claimPath, {
+    resources: { requests: { storage: '1000500u' } },
+    dataSource: { kind: 'A' },
+    volumeMode: 'Filesystem',
+  });
+});
+
+it('another one does not', () => {
+  const set = madeBy('Other');
+  expect(set).toHaveProperty(`${path}.resources.requests`, { cpu: '63m', memory: '1Gi' });
+  expect(set).not.toHaveProperty(`${path}.lifecycle`);
+});

@@ -1,0 +1,128 @@
+// Fields of features that are switched off: a real kube-apiserver drops them, but for those of objects that have some.
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
+import { testCluster } from '../../../apiserver/testing/index.js';
+import { kinds } from '../../support/kinds.js';
+import { contextOf, objectOf } from './support.js';
+
+const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
+const sources = [{ clusterTrustBundle: { name: 'a', path: 'b' } }, { configMap: { name: 'c' } }];
+const container: JsonObject = {
+  ...{ name: 'a', image: 'i:1' },
+  lifecycle: { stopSignal: 'SIGUSR1' },
+};
+const spec: JsonObject = {
+  containers: [container, { ...container, name: 'b', lifecycle: {} }],
+  volumes: [{ name: 'v', projected: { sources } }],
+  schedulingGroup: { podGroupName: 'g' },
+};
+
+const slice = (device: JsonObject): JsonObject => ({
+  ...{ driver: 'd.example', nodeName: 'n' },
+  pool: { name: 'p', generation: 1, resourceSliceCount: 1 },
+  devices: [{ name: 'd', ...device }],
+});
+
+it('a Pod and a template lose them', async () => {
+  const template = { metadata: { labels: { a: 'b' } }, spec };
+  const selector = { matchLabels: { a: 'b' } };
+  const pod = objectOf('Pod', 'p', { spec });
+  const set: KubeObject = {
+    ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 's' } },
+    spec: {
+      ...{ selector, template, serviceName: 'x' },
+      updateStrategy: { rollingUpdate: { maxUnavailable: 2, partition: 1 } },
+    },
+  };
+  const made = (await cluster.client().create(set)) as JsonObject; // as: what is asked of it follows
+  expect(made).toHaveProperty('spec.updateStrategy.rollingUpdate', { partition: 1 });
+  const ofSet = (made['spec'] as JsonObject)['template'];
+  for (const { spec: left } of [await cluster.client().create(pod), ofSet] as JsonObject[]) {
+    expect(left).not.toHaveProperty('schedulingGroup');
+    expect(left).not.toHaveProperty('containers.0.lifecycle');
+    expect(left).toHaveProperty('containers.1.lifecycle', {});
+    expect(left).toHaveProperty('volumes.0.projected.sources.0', {});
+  }
+});
+
+it.each([
+  ['a namespace that is empty', undefined, ''],
+  ['another namespace, and a source of its own', { kind: 'PersistentVolumeClaim', name: 'x' }, 'n'],
+])('a claim with %s can still be changed', async (_what, dataSource, namespace) => {
+  const client = cluster.client();
+  const claim = objectOf('PersistentVolumeClaim', 'c', {
+    spec: {
+      ...{ accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } },
+      ...(dataSource && { dataSource }),
+      dataSourceRef: { kind: 'PersistentVolumeClaim', name: 'x', namespace },
+    },
+  });
+  const made = await client.create(claim);
+  expect(made).toHaveProperty('spec.dataSource', {
+    apiGroup: null,
+    kind: 'PersistentVolumeClaim',
+    name: 'x',
+  });
+  expect(made).toHaveProperty('spec.dataSourceRef.name', 'x');
+  made.metadata.labels = { a: 'b' };
+  expect((await client.update(made))['spec']).toEqual(made['spec']);
+});
+
+it.each<[string, string, JsonObject, JsonObject]>([
+  ['coordination.k8s.io/v1', 'Lease', { strategy: 'x', preferredHolder: 'y' }, {}],
+  [
+    'storage.k8s.io/v1',
+    'CSIDriver',
+    { preventPodSchedulingIfMissing: true, requiresRepublish: true },
+    { requiresRepublish: true },
+  ],
+  [
+    'resource.k8s.io/v1',
+    'ResourceSlice',
+    slice({
+      nodeAllocatableResourceMappings: { cpu: {} },
+      attributes: { a: { int: 1, ints: [1] } },
+    }),
+    slice({ attributes: { a: { int: 1 } } }),
+  ],
+])('%s: a %s loses them', async (apiVersion, kind, given, left) => {
+  const made = await cluster.client().create(objectOf(kind, 'a.b', { apiVersion, spec: given }));
+  expect(made['spec']).toMatchObject(left);
+  for (const field of Object.keys(given))
+    if (!Object.hasOwn(left, field)) expect(made['spec']).not.toHaveProperty(field);
+  expect(JSON.stringify(made)).not.toMatch(/Mappings|"ints"/);
+});
+
+it('what is said of a Pod on its way, or added to it, does, too', async () => {
+  const client = cluster.client();
+  const made = await client.create(objectOf('Pod', 'p', { spec }));
+  const added = { ephemeralContainers: [{ ...container, name: 'e' }] };
+  const debugged = await client
+    .subresource(made, 'ephemeralcontainers')
+    .patch({ spec: added }, { type: 'strategic' });
+  expect(debugged).toHaveProperty('spec.ephemeralContainers.0.name', 'e');
+  expect(debugged).not.toHaveProperty('spec.ephemeralContainers.0.lifecycle');
+  const volumeMounts = [{ name: 'v', mountPath: '/v', volumeStatus: { image: { imageRef: 'x' } } }];
+  const status = { containerStatuses: [{ name: 'a', volumeMounts }] };
+  const told = await client.subresource(made, 'status').patch({ status });
+  expect(told).toHaveProperty('status.containerStatuses.0.volumeMounts.0', {
+    name: 'v',
+    mountPath: '/v',
+  });
+});
+
+it('a node does not say where its kubelet finds a configuration', async () => {
+  const configMap = { name: 'a', namespace: 'b', kubeletConfigKey: 'c' };
+  const made = await cluster
+    .client()
+    .create(objectOf('Node', 'n', { spec: { configSource: { configMap } } }));
+  expect(made).not.toHaveProperty('spec.configSource');
+});
+
+it('one that has them keeps them', () => {
+  const strategy = builtInResources(kinds).find(({ kind }) => kind === 'Pod')?.strategy;
+  const next = objectOf('Pod', 'p', { spec });
+  strategy?.prepareForUpdate?.(next, objectOf('Pod', 'p', { spec }), contextOf());
+  expect(next['spec']).toEqual(spec);
+});

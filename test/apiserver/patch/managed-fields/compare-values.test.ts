@@ -1,0 +1,114 @@
+// Which fields differ between two versions of an object: a line a case.
+import { describe, expect, it } from '@jest/globals';
+import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
+import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
+import {
+  compareMember,
+  compareValues,
+  type Comparison,
+} from '../../../../apiserver/patch/managed-fields/compare-values.js';
+import { pathsOf, type FieldSet } from '../../../../apiserver/patch/managed-fields/field-set.js';
+import { displayPath } from '../../../../apiserver/patch/managed-fields/path-element.js';
+import { customType, podType } from '../kubernetes-types.js';
+
+/** `+.f.x ~.f`: what was added, modified and removed. */
+const told = ({ added, modified, removed }: Comparison): string =>
+  [...signed('+', added), ...signed('~', modified), ...signed('-', removed)].join(' ');
+
+const signed = (sign: string, fields: FieldSet): string[] =>
+  [...pathsOf(fields)].map((path) => `${sign}${displayPath(path)}`);
+
+const listOf = (kind: 'set' | 'map'): Type =>
+  customType({
+    type: 'object',
+    properties: {
+      f: {
+        type: 'array',
+        'x-kubernetes-list-type': kind,
+        ...(kind === 'map' ? { 'x-kubernetes-list-map-keys': ['k'] } : {}),
+        items:
+          kind === 'set'
+            ? { type: 'string' }
+            : { type: 'object', properties: { k: { type: 'string' }, v: { type: 'integer' } } },
+      },
+    },
+  });
+
+type Case = readonly [before: Json | undefined, after: Json | undefined, expected: string];
+
+function check(type: Type, cases: readonly Case[]): void {
+  it.each(cases)('%j → %j: %s', (before, after, expected) => {
+    const [old, current] = [before, after].map((f) => (f === undefined ? {} : { f }));
+    expect(told(compareValues(type, old ?? {}, current ?? {}))).toBe(expected);
+  });
+}
+
+describe('a member of any shape', () => {
+  check(anything, [
+    [undefined, { x: 1 }, '+.f +.f.x'],
+    [{ x: 1 }, undefined, '-.f -.f.x'],
+    [1, 2, '~.f'],
+    [[1], [2], '~.f'],
+    [{ x: 1, y: 2 }, { x: 2, z: 3 }, '+.f.z ~.f.x -.f.y'],
+    [null, { x: 1 }, '+.f.x'],
+    [{}, { x: 1 }, '+.f.x'],
+    [{ x: 1 }, null, '-.f.x'],
+    [{ x: 1 }, {}, '-.f.x'],
+    [null, {}, '~.f'],
+    [[], null, '~.f'],
+    [{ x: 1 }, 5, '~.f -.f.x'],
+    [{ x: 1 }, [1], '~.f -.f.x'],
+    [5, { x: 1 }, '+.f.x ~.f'],
+    [{ x: [{ y: 1 }] }, { x: [{ y: 1 }] }, ''],
+  ]);
+});
+
+describe('a set', () => {
+  check(listOf('set'), [
+    [['a', 'b'], ['b', 'c'], '+.f[="c"] -.f[="a"]'],
+    [['a', 'b'], ['b', 'a'], ''],
+    [['a'], [], '-.f[="a"]'],
+    [['a'], null, '-.f[="a"]'],
+    [null, [], '~.f'],
+    [['a', null], ['a', { x: 1 }], ''],
+  ]);
+});
+
+describe('a list with keys', () => {
+  const [one, two, three] = [1, 2, 3].map((v) => ({ k: 'A', v }));
+  const all = (sign: string): string =>
+    ['', '.k', '.v'].map((end) => `${sign}.f[k="A"]${end}`).join(' ');
+  const items = (...list: (Json | undefined)[]): Json => list.map((item) => item ?? null);
+  check(listOf('map'), [
+    [items(one), items(two), '~.f[k="A"].v'],
+    [items(one), [], all('-')],
+    [[], items(one), all('+')],
+    [items(one), items(one, two), `+.f[k="A"] ${all('-')}`],
+    [items(one, two), items(one), `${all('+')} -.f[k="A"]`],
+    [items(one, two), items(one, three), '~.f[k="A"]'],
+    [items(one, two), items(one, two, three), '~.f[k="A"]'],
+    [items(one, two), items(one, two), ''],
+    [[], items(one, two), '+.f[k="A"]'],
+    [[{ v: 1 }], [{ v: 2 }], ''],
+  ]);
+});
+
+describe('what a Go object has in any case', () => {
+  it.each<[Json, string]>([
+    [{ status: { phase: 'Running' } }, '+.status.phase'],
+    [{ spec: {} }, ''],
+    [{ spec: { containers: null } }, ''],
+    [
+      { spec: { containers: [{ name: 'a' }] } },
+      '+.spec.containers[name="a"] +.spec.containers[name="a"].name',
+    ],
+  ])('%j is new: %s', (object, expected) => {
+    expect(told(compareValues(podType, {}, object))).toBe(expected);
+    expect(told(compareValues(podType, object, {}))).toBe(expected.replaceAll('+', '-'));
+  });
+});
+
+it('compares two values as a member with a path of its own', () => {
+  expect(told(compareMember('f:it', anything, 1, 2))).toBe('~.it');
+  expect(told(compareMember('f:it', anything, {}, { x: 1 }))).toBe('+.it.x');
+});

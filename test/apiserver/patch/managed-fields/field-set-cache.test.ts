@@ -1,0 +1,86 @@
+// The creator's fields are remembered by an object's shape: whatever was created before, they are the same.
+import { expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { parseJson } from '../../../../apiserver/apimachinery/json/json.js';
+import type { Json, JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { Type } from '../../../../apiserver/apimachinery/compiled-type.js';
+import { fieldsOfNew } from '../../../../apiserver/patch/managed-fields/field-set-cache.js';
+import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
+import { ownable } from '../../../../apiserver/patch/managed-fields/ownership.js';
+import { collectGarbage } from '../../../support/garbage.js';
+import { customType, podType } from '../kubernetes-types.js';
+import { atOnce } from '../script.js';
+
+const scalars = fc.constantFrom<Json>('a', 'b', 1, true, null);
+const { any } = fc.letrec<{ any: Json }>((tie) => ({
+  any: fc.oneof(
+    { maxDepth: 5 },
+    { weight: 2, arbitrary: scalars },
+    fc.array(tie('any'), { maxLength: 2 }),
+    fc.dictionary(
+      fc.constantFrom('name', 'containers', 'ports', 'containerPort', 'env', 'labels', 'other'),
+      tie('any'),
+      { maxKeys: 3, noNullPrototype: true },
+    ),
+  ),
+}));
+
+/** The same object with other scalars here and there. */
+function varied(value: Json, next: () => Json): Json {
+  if (Array.isArray(value)) return value.map((item) => varied(item, next));
+  if (typeof value !== 'object' || value === null) return next();
+  return Object.fromEntries(
+    Object.entries(value).map(([name, member]) => [name, varied(member ?? null, next)]),
+  );
+}
+
+const types: readonly (readonly [string, Type])[] = [
+  ['a Pod', podType],
+  ['a custom resource', customType({ type: 'object' })],
+];
+
+it.each(types)('the fields of %s are those of its shape', (_, type) => {
+  const fieldsOf = (object: KubeObject): string =>
+    JSON.stringify(atOnce(fieldsOfNew({ live: undefined, type, manager: '', now: '' }, object)));
+  const expected = (object: JsonObject): string =>
+    JSON.stringify(ownable(atOnce(newFields(type, object))));
+  fc.assert(
+    fc.property(
+      any,
+      any,
+      fc.array(scalars, { minLength: 9, maxLength: 9 }),
+      (spec, labels, pool) => {
+        let at = 0;
+        const next = (): Json => pool[at++ % pool.length] ?? null;
+        const object = { apiVersion: 'v1', kind: 'K', metadata: { labels }, spec } as KubeObject; // as: of any shape
+        const other = varied(object, next) as KubeObject; // as: the same
+        for (const one of [object, other, object]) expect(fieldsOf(one)).toBe(expected(one));
+      },
+    ),
+    { numRuns: 1_000 },
+  );
+});
+
+it('remembers nothing large that a client sent', async () => {
+  const fieldsOf = (metadata: JsonObject, spec: JsonObject): unknown =>
+    atOnce(
+      fieldsOfNew(
+        { live: undefined, type: podType, manager: '', now: '' },
+        { apiVersion: 'v1', kind: 'Pod', metadata, spec },
+      ),
+    );
+  const labelled = (key: string): unknown => fieldsOf({ labels: { [key]: 'x' } }, {});
+  expect(labelled('app')).toBe(labelled('app'));
+  const long = 'x'.repeat(100_000);
+  expect(labelled(long)).not.toBe(labelled(long));
+
+  // The parser cuts a name out of the body's text, which must not stay for it.
+  await collectGarbage();
+  const before = process.memoryUsage().heapUsed;
+  for (let at = 0; at < 8; at++) {
+    const body = `{${' '.repeat(4_000_000)}"containers":[{"name":"a-container-with-a-long-name-${at}"}]}`;
+    fieldsOf({}, parseJson(body, { onDuplicate: () => undefined }) as JsonObject); // as: it is one
+  }
+  await collectGarbage();
+  expect(process.memoryUsage().heapUsed - before).toBeLessThan(8_000_000);
+});

@@ -1,0 +1,157 @@
+// Objects as large as a request may be. Work that grows with the square of their members would take these tests
+// minutes: they pass within a second or not at all.
+import { describe, expect, it } from '@jest/globals';
+import type {
+  Json,
+  JsonObject,
+  KubeObject,
+  ManagedFieldsEntry,
+} from '../../../../apiserver/apimachinery/kube-object.js';
+import { anything } from '../../../../apiserver/apimachinery/compiled-type.js';
+import { podType } from '../kubernetes-types.js';
+import { configMap, deployment, failureOf, Script } from '../script.js';
+import {
+  compareInSteps,
+  compareValues,
+} from '../../../../apiserver/patch/managed-fields/compare-values.js';
+import { childElements } from '../../../../apiserver/patch/managed-fields/field-set.js';
+import { recordUpdate } from '../../../../apiserver/patch/managed-fields/update.js';
+import { toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
+
+const count = 20_000;
+const members = (value: string, length = count): Record<string, string> =>
+  Object.fromEntries(Array.from({ length }, (_, index) => [`key-${index}`, value]));
+
+/** `value` below `depth` members named `d`. */
+function buried(value: Json, depth: number): JsonObject {
+  let outer: JsonObject = { d: value };
+  for (let level = 1; level < depth; level++) outer = { d: outer };
+  return outer;
+}
+
+describe('the ownership of an object with 20,000 members', () => {
+  it('passes to whoever changes all of them', () => {
+    const script = new Script()
+      .create('a', configMap(members('1')))
+      .update('b', (object) => Object.assign(object, { data: members('2') }));
+    expect(script.owners()['a Update']).toEqual(['.data']);
+    expect(script.owners()['b Update']).toHaveLength(count);
+  });
+
+  it('costs no more for members that lie deep', () => {
+    const before = buried(members('1'), 900);
+    const { modified } = compareValues(anything, before, buried(members('2'), 900));
+    let node = modified;
+    for (let level = 0; level < 900; level++) node = node['f:d'] ?? {};
+    expect(childElements(node)).toHaveLength(count);
+  });
+
+  it('is told in a thousand conflicts, and their number', () => {
+    const script = new Script().create('a', configMap(members('1')));
+    const error = failureOf(() => script.apply('b', configMap(members('2'))));
+    expect(error.details?.causes).toHaveLength(1_000);
+    expect(error.message).toMatch(
+      /^Apply failed with 20000 conflicts: conflicts with "a" using v1:\n- /,
+    );
+    expect(error.message).toMatch(/\n- \.data\.key-\d+\nthe others are not listed$/);
+  });
+});
+
+describe('the ownership of 30,000 new items', () => {
+  const spec = {
+    containers: [
+      {
+        name: 'a',
+        ports: Array.from({ length: 30_000 }, (_, at) => ({ containerPort: 30_000 - at })),
+      },
+    ],
+  };
+  const entry: ManagedFieldsEntry = {
+    manager: 'a',
+    operation: 'Update',
+    apiVersion: 'v1',
+    fieldsType: 'FieldsV1',
+    fieldsV1: { 'f:metadata': { 'f:labels': {} } },
+  };
+  const pod: KubeObject = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } };
+  const bare: KubeObject = { ...pod, metadata: { name: 'a', managedFields: [entry] } };
+
+  it.each([
+    ['with the object', undefined],
+    ['in one that was there', bare],
+  ])('comes in many steps, in the order of the ports: %s', (_, live) => {
+    const updated: KubeObject = { ...structuredClone(live ?? pod), spec };
+    const input = { live, updated, type: podType, manager: 'b', now: '' };
+    const steps = recordUpdate(input);
+    let count = 0;
+    while (steps.next().done !== true) count++;
+    expect(count).toBeGreaterThan(60);
+    const fields = updated.metadata.managedFields?.at(-1)?.fieldsV1;
+    const isFirst = String.raw`"f:ports":{".":{},"k:{\"containerPort\":1,\"protocol\":\"TCP\"}"`;
+    expect(JSON.stringify(fields)).toContain(isFirst);
+    expect(JSON.stringify(fields).match(/"k:\{[^}]*containerPort/g)).toHaveLength(30_000);
+  });
+});
+
+describe('a comparison of long maps and lists', () => {
+  const ports = (from: number): Json =>
+    Array.from({ length: 1_500 }, (_, at) => ({ containerPort: from + at, name: `${at}` }));
+  const pod = (from: number, odd: JsonObject): JsonObject => ({
+    metadata: { labels: { ...members(`${from}`, 1_500), [`only-${from}`]: '' } },
+    spec: { containers: [{ name: 'a', ports: ports(from) }, odd] },
+  });
+
+  it('in many steps finds what it finds at once', () => {
+    const before = pod(1, { name: 'b', resources: { limits: members('1', 2_000) } });
+    const after = pod(500, { name: 'b', resources: { limits: members('2', 3_000) } });
+    for (const [type, one, other] of [
+      [podType, before, after],
+      [podType, after, before],
+      [anything, members('1', 2_000), members('2', 1_500)],
+      [anything, { a: members('1', 2_000) }, { a: 1 }],
+    ] as const) {
+      const steps = compareInSteps(type, one, other);
+      let count = 0;
+      let step = steps.next();
+      for (; step.done !== true; step = steps.next()) count++;
+      expect(count).toBeGreaterThan(1);
+      const expected = compareValues(type, one, other);
+      for (const kind of ['added', 'modified', 'removed'] as const)
+        expect(toFieldsV1(step.value[kind])).toEqual(toFieldsV1(expected[kind]));
+    }
+  });
+});
+
+it('a configuration with 20,000 members that do not fit is told a thousand of them', () => {
+  const error = failureOf(() => new Script().apply('a', deployment(members('1'))));
+  expect(error.message.split('\n')).toHaveLength(1_001);
+  expect(error.message).toContain('.spec.key-0: field not declared in schema');
+});
+
+describe('an object with thousands of managers', () => {
+  const managersCount = 8_000;
+  const entries = (operation: 'Apply' | 'Update'): ManagedFieldsEntry[] =>
+    Object.keys(members('', managersCount)).map((name) => ({
+      manager: name,
+      operation,
+      apiVersion: 'v1',
+      fieldsType: 'FieldsV1',
+      fieldsV1: { 'f:data': { [`f:${name}`]: {} } },
+    }));
+  const managed = (operation: 'Apply' | 'Update'): Script =>
+    new Script().create('a', configMap(members('1', managersCount))).update('a', ({ metadata }) => {
+      metadata.managedFields = entries(operation);
+      metadata.labels = { x: 'y' };
+    });
+
+  it('keeps ten of those that updated it', () => {
+    const owners = managed('Update').owners();
+    expect(Object.keys(owners)).toHaveLength(10);
+    expect(owners['ancient-changes Update']).toHaveLength(managersCount - 8);
+  });
+
+  it('takes from each what is no longer there', () => {
+    const script = managed('Apply').update('b', (object) => Object.assign(object, { data: {} }));
+    expect(Object.keys(script.owners())).toEqual(['a Update']);
+  });
+});

@@ -1,0 +1,178 @@
+// The object that comes out of a server-side apply: what is merged in which order, and what goes.
+import { describe, expect, it } from '@jest/globals';
+import type { Json, JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
+import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
+import { mergeInSteps, mergeValues } from '../../../../apiserver/patch/managed-fields/merge-values.js';
+import { customType, podType } from '../kubernetes-types.js';
+import { Script } from '../script.js';
+
+const specType = (properties: Record<string, SchemaNode>): Type =>
+  customType({ type: 'object', properties: { spec: { type: 'object', properties } } });
+const custom = (spec: JsonObject): KubeObject => ({
+  apiVersion: 'example.com/v1',
+  kind: 'Custom',
+  metadata: { name: 'c' },
+  spec,
+});
+
+describe('a merged list', () => {
+  const type = customType({
+    type: 'object',
+    properties: {
+      f: { type: 'array', items: { type: 'string' }, 'x-kubernetes-list-type': 'set' },
+    },
+  });
+  it.each([
+    ['a x b y c', 'a b', 'a x b y c'],
+    ['a x b y c', 'b a', 'x b y c a'],
+    ['a x b y c', 'p a q b r', 'p a x q b y c r'],
+    ['a x b y c', 'c p b a', 'x y c p b a'],
+    ['x a y b', 'p q', 'x a y b p q'],
+    ['a b x c y', 'c p b q a r', 'x c y p b q a r'],
+    ['x a y b z', 'b a p q', 'x y b z a p q'],
+    ['a a b', 'a b', 'a b'],
+    ['a b a d', 'b a', 'b a d'],
+    ['x a y a z', 'n a m', 'x n a y m z'],
+    ['x x a', 'a', 'x x a'],
+  ])('%s with %s applied is %s', (live, applied, expected) => {
+    const [before, sent] = [live, applied].map((text) => ({ f: text.split(' ') }));
+    expect(mergeValues(type, before, sent)).toEqual({ f: expected.split(' ') });
+  });
+
+  it('keeps what cannot be told apart', () => {
+    expect(mergeValues(type, { f: [{ x: 1 }, 'a'] }, { f: ['b', 'a'] })).toEqual({
+      f: [{ x: 1 }, 'b', 'a'],
+    });
+  });
+
+  it('comes in many steps when it is long', () => {
+    const ports = (name: string): JsonObject => ({
+      spec: {
+        containers: [
+          { name, ports: Array.from({ length: 30_000 }, (_, at) => ({ containerPort: at, name })) },
+        ],
+      },
+    });
+    const steps = mergeInSteps(podType, ports('a'), ports('a'));
+    let count = 1;
+    while (steps.next().done !== true) count++;
+    expect(count).toBeGreaterThan(60);
+  });
+});
+
+it.each<[Json, Json, Json]>([
+  [{ x: 1 }, null, { x: 1 }],
+  [{ x: 1 }, {}, { x: 1 }],
+  [{}, null, null],
+  [null, {}, {}],
+  [{ x: 1 }, [], []],
+  [5, { x: 1 }, { x: 1 }],
+  [[1, 2], [3], [3]],
+])('%j with %j applied is %j', (live, applied, expected) => {
+  expect(mergeValues(anything, { f: live }, { f: applied })).toEqual({ f: expected });
+});
+
+describe('a configuration that lists less than the last one', () => {
+  const pod = (spec: JsonObject | undefined, labels?: JsonObject): KubeObject => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    // as: labels may be anything that a client sends
+    metadata: { name: 'p', ...(labels === undefined ? {} : { labels }) } as KubeObject['metadata'],
+    ...(spec === undefined ? {} : { spec }),
+  });
+  const labelled = (labels?: JsonObject): KubeObject => pod(undefined, labels);
+  const contained = (...containers: Json[]): KubeObject => pod({ containers });
+  const secured = (securityContext?: JsonObject): KubeObject =>
+    pod({ nodeName: 'n', ...(securityContext === undefined ? {} : { securityContext }) });
+
+  it.each<[string, KubeObject, KubeObject | undefined, KubeObject, KubeObject]>([
+    ['a map with it', labelled({ x: '' }), undefined, labelled(), labelled()],
+    [
+      'all members, the map stays where it is applied',
+      labelled({ x: '' }),
+      undefined,
+      labelled({}),
+      labelled({}),
+    ],
+    [
+      'its own member alone',
+      labelled({ x: '' }),
+      labelled({ y: '' }),
+      labelled(),
+      labelled({ y: '' }),
+    ],
+    [
+      'what somebody else applies, too: it stays',
+      labelled({ x: '', y: '' }),
+      labelled({ x: '' }),
+      labelled({ y: '' }),
+      labelled({ x: '', y: '' }),
+    ],
+    [
+      'a struct with all its members',
+      secured({ runAsUser: 1, runAsGroup: 1 }),
+      undefined,
+      secured(),
+      secured(),
+    ],
+    [
+      'a struct, but for what somebody else owns in it',
+      secured({ seLinuxOptions: { level: 'l', role: 'r' } }),
+      secured({ seLinuxOptions: { user: 'u' } }),
+      secured(),
+      secured({ seLinuxOptions: { user: 'u' } }),
+    ],
+    [
+      'a list that is empty now',
+      contained({ name: 'm', ports: [{ containerPort: 1 }] }),
+      undefined,
+      contained({ name: 'm', ports: [] }),
+      contained({ name: 'm' }),
+    ],
+  ])('takes away %s', (_, first, others, second, expected) => {
+    const script = new Script().apply('a', first);
+    if (others !== undefined) script.apply('b', others);
+    const { metadata, ...rest } = script.apply('a', second).live ?? first;
+    delete metadata.managedFields;
+    expect({ ...rest, metadata }).toEqual(expected);
+  });
+
+  it('takes away a container, though somebody else has changed a field of it', () => {
+    const script = new Script()
+      .apply('a', contained({ name: 'm' }, { name: 's', image: '1' }))
+      .update('b', (object) =>
+        Object.assign(object, contained({ name: 'm' }, { name: 's', image: '2' })),
+      )
+      .apply('a', contained({ name: 'm' }));
+    expect(script.spec).toEqual({ containers: [{ name: 'm' }] });
+  });
+});
+
+it('an apply leaves a list alone whose items cannot be told apart', () => {
+  const items: SchemaNode = { type: 'object', properties: { q: { type: 'integer' } } };
+  const type = specType({
+    set: { type: 'array', items, 'x-kubernetes-list-type': 'set' },
+    size: { type: 'integer' },
+  });
+  const set = [{ q: 1 }, { q: 2 }];
+  const script = new Script().create('a', custom({ set }), { type });
+  expect(script.apply('b', custom({ size: 1 }), { type }).spec).toEqual({ set, size: 1 });
+});
+
+it('an empty list that nobody can own stays where it is all there is', () => {
+  const items: SchemaNode = { type: 'string' };
+  const type = specType({ set: { type: 'array', items, 'x-kubernetes-list-type': 'set' } });
+  const script = new Script().apply('a', custom({}), { type });
+  expect(script.apply('a', custom({ set: [] }), { type }).spec).toEqual({ set: [] });
+});
+
+it('applies and takes away what lies 900 levels deep', () => {
+  const buried = (value: JsonObject): KubeObject => {
+    let outer = value;
+    for (let level = 0; level < 900; level++) outer = { d: outer };
+    return custom(outer);
+  };
+  const script = new Script().apply('a', buried({ x: 1, y: 2 })).apply('a', buried({ y: 2 }));
+  expect(script.spec).toEqual(buried({ y: 2 })['spec']);
+});

@@ -1,0 +1,80 @@
+// Fields whose type says nothing, or little, about what is in them: whatever JSON they hold can be applied.
+import { describe, expect, it } from '@jest/globals';
+import type { Json, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
+import { Script } from '../script.js';
+import { customType, typeNamed } from '../kubernetes-types.js';
+
+const peers = (...ports: number[]): Json => ports.map((port) => ({ port, tags: [{ deep: [] }] }));
+const custom = (spec: Json): KubeObject => ({
+  apiVersion: 'example.com/v1',
+  kind: 'Router',
+  metadata: { name: 'r', namespace: 'd' },
+  spec,
+});
+const keeping: SchemaNode = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+const schemas: readonly [string, SchemaNode][] = [
+  ['no schema at all', {}],
+  ['a root that preserves unknown fields', keeping],
+  ['a spec that preserves them', { type: 'object', properties: { spec: keeping } }],
+  ['a spec without members', { type: 'object', properties: { spec: { type: 'object' } } }],
+];
+
+describe('a list of objects where the schema does not tell their type', () => {
+  for (const [what, schema] of schemas)
+    it(`can be applied and applied again: ${what}`, () => {
+      const script = new Script()
+        .apply('a', custom({ peers: peers(1, 2) }), { type: customType(schema) })
+        .apply('a', custom({ peers: peers(3) }), { type: customType(schema) });
+      expect(script.spec).toEqual({ peers: peers(3) });
+      expect(script.owners()['a Apply']?.at(-1)).toBe('.spec.peers');
+    });
+
+  it('can be the default, the enum or the example of a definition', () => {
+    const route: Json = {
+      type: 'array',
+      default: [{ to: 'x' }],
+      enum: [[{ to: 'x' }]],
+      example: [{}],
+    };
+    const schema = { openAPIV3Schema: { type: 'object', properties: { route } } };
+    const definition: KubeObject = {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'routers.example.com' },
+      spec: { group: 'example.com', versions: [{ name: 'v1', served: true, schema }] },
+    };
+    const type =
+      'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition';
+    const script = new Script().apply('helm', definition, { type: typeNamed(type) });
+    expect(script.spec).toEqual(definition['spec']);
+  });
+});
+
+it('a resource inside a custom resource has a kind and metadata without saying so', () => {
+  const template: SchemaNode = {
+    type: 'object',
+    'x-kubernetes-embedded-resource': true,
+    properties: { spec: { type: 'object' } },
+  };
+  const schema: SchemaNode = {
+    type: 'object',
+    properties: { spec: { type: 'object', properties: { template } } },
+  };
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { labels: { a: 'b' } } };
+  const script = new Script().apply('a', custom({ template: pod }), { type: customType(schema) });
+  expect(script.spec).toEqual({ template: pod });
+  expect(script.owners()['a Apply']).toContain('.spec.template.metadata.labels.a');
+});
+
+it('the data of a revision is owned as a whole', () => {
+  const revision = (data: Json): KubeObject => ({
+    apiVersion: 'apps/v1',
+    kind: 'ControllerRevision',
+    metadata: { name: 'r', namespace: 'd' },
+    data,
+  });
+  const type = typeNamed('io.k8s.api.apps.v1.ControllerRevision');
+  const script = new Script().apply('a', revision({ spec: { image: '1' } }), { type });
+  expect(script.owners()).toEqual({ 'a Apply': ['.data'] });
+});

@@ -1,0 +1,122 @@
+// Objects as the first version wrote them: with texts that are empty, and without defaults that it did not know.
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { Desk, type Ask } from '../../support/rest-fixture.js';
+import { storeAsIs } from './store-as-is.js';
+
+let desk: Desk;
+beforeAll(async () => {
+  desk = await new Desk().open();
+});
+afterAll(() => desk.close());
+
+const name = 'old';
+const pod = {
+  containers: [
+    {
+      ...{ name: 'c', image: 'i', imagePullPolicy: 'Always', resources: {}, workingDir: '' },
+      ...{ env: [{ name: 'A', value: '' }], ports: [{ containerPort: 1, hostPort: 0 }] },
+      volumeMounts: [{ name: 'v', mountPath: '/v', readOnly: false }],
+    },
+  ],
+  volumes: [{ name: 'v', emptyDir: { medium: '' } }],
+  ...{ restartPolicy: 'Always', hostname: '' },
+};
+const claim = { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'a' } }] } };
+const volume = {
+  ...{ capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], volumeMode: 'Filesystem' },
+  csi: { driver: 'a.b', volumeHandle: 'h', fsType: '' },
+};
+
+it.each<[string, Ask, JsonObject, JsonObject]>([
+  ['a Pod', { resource: 'pods' }, pod, { hostname: 'other' }],
+  [
+    'a ResourceClaim',
+    { group: 'resource.k8s.io', resource: 'resourceclaims' },
+    claim,
+    { devices: { requests: [{ name: 'other', exactly: { deviceClassName: 'a' } }] } },
+  ],
+  ['a PersistentVolume', { resource: 'persistentvolumes' }, volume, { csi: { fsType: 'ext4' } }],
+])('%s loses its finalizer, and nothing else changes', async (_what, ask, spec, other) => {
+  await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
+  const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
+  expect((await desk.refusal('patch', { ...patch, body: { spec: other } })).code).toBe(422);
+  const body = { metadata: { finalizers: null } };
+  const { object } = await desk.ask('patch', { ...patch, body });
+  expect(object.metadata.finalizers).toBeUndefined();
+});
+
+it('what is being deleted may lose its finalizer, whatever is wrong with it', async () => {
+  const ask = { group: 'policy', resource: 'poddisruptionbudgets' };
+  const spec = { minAvailable: 1, unhealthyPodEvictionPolicy: 'Odd' };
+  await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
+  const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
+  const body = { metadata: { finalizers: null } };
+  expect((await desk.refusal('patch', { ...patch, body })).code).toBe(422);
+  await desk.ask('delete', { ...ask, name });
+  const worse = { ...body, spec: { unhealthyPodEvictionPolicy: 'Other' } };
+  expect((await desk.refusal('patch', { ...patch, body: worse })).code).toBe(422);
+  await desk.ask('patch', { ...patch, body });
+  expect((await desk.refusal('get', { ...ask, name })).code).toBe(404);
+});
+
+it('what is being deleted gets no other fault of the same sort', async () => {
+  const ask = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings' };
+  const user = { apiGroup: ask.group, kind: 'User', name: '' };
+  const roleRef = { apiGroup: ask.group, kind: 'Role', name: 'r' };
+  const metadata = { finalizers: ['example.com/a'] };
+  await storeAsIs(desk, ask, { metadata, roleRef, subjects: [user] }, name);
+  await desk.ask('delete', { ...ask, name });
+  const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
+  const more = { subjects: [user, { kind: 'ServiceAccount', name: '', namespace: 'default' }] };
+  expect((await desk.refusal('patch', { ...patch, body: more })).code).toBe(422);
+  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: null } } });
+});
+
+it('what is being deleted loses its finalizer when it has a fault and lacks a default', async () => {
+  const ask = { resource: 'pods', name: 'both' };
+  const metadata = { finalizers: ['example.com/a'] };
+  await storeAsIs(desk, ask, { metadata, spec: { ...pod, dnsPolicy: 'Odd' } }, ask.name);
+  await desk.ask('delete', ask);
+  const patch = { ...ask, contentType: 'application/merge-patch+json' };
+  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: null } } });
+  expect((await desk.refusal('get', ask)).code).toBe(404);
+});
+
+it.each([
+  ['resize', { containers: [{ name: 'other', image: 'other' }] }],
+  ['ephemeralcontainers', { ephemeralContainers: [{ name: 'debug', image: 'i' }] }],
+])('what /%s refuses of a Pod it refuses of one that is being deleted', async (name, spec) => {
+  const ask = { resource: 'pods', name };
+  const metadata = { name, annotations: { 'kubernetes.io/config.mirror': 'x' } };
+  const bound = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
+  await desk.ask('create', { resource: 'pods', body: { metadata, spec: bound } });
+  await desk.ask('delete', ask);
+  const patch = { ...ask, subresource: name, contentType: 'application/merge-patch+json' };
+  const { message } = await desk.refusal('patch', { ...patch, body: { spec } });
+  expect(message).toContain('Forbidden: static pods');
+});
+
+it('what is being deleted loses a finalizer before one that is faulty', async () => {
+  const ask = { resource: 'secrets', name };
+  await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a', 'bare'] } }, name);
+  await desk.ask('delete', ask);
+  const patch = { ...ask, contentType: 'application/merge-patch+json' };
+  await desk.ask('patch', { ...patch, body: { metadata: { finalizers: ['bare'] } } });
+});
+
+it('no new fault hides behind more old ones than are told', async () => {
+  const ask = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings', name: 'many' };
+  const subjects = Array.from({ length: 1_001 }, () => ({
+    apiGroup: ask.group,
+    kind: 'User',
+    name: '',
+  }));
+  const roleRef = { apiGroup: ask.group, kind: 'Role', name: 'r' };
+  const metadata = { finalizers: ['example.com/a'] };
+  await storeAsIs(desk, ask, { metadata, roleRef, subjects }, ask.name);
+  await desk.ask('delete', ask);
+  const body = { subjects: [...subjects, { kind: 'Other', name: 'x' }] };
+  const patch = { ...ask, contentType: 'application/merge-patch+json', body };
+  expect((await desk.refusal('patch', patch)).code).toBe(422);
+});

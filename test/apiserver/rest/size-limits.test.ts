@@ -1,0 +1,27 @@
+// What is refused before it is read, because nobody could store it.
+import { expect, it } from '@jest/globals';
+import { refuseUnstorableText } from '../../../apiserver/rest/size-limits.js';
+
+const patch = 'application/merge-patch+json';
+
+const read = (body: string, mediaType: string) => () => {
+  refuseUnstorableText(Buffer.from(body), mediaType);
+};
+
+it('a patch with a million numbers is refused, one that takes away as much is not', () => {
+  expect(read(`{"unknown":[${'1,'.repeat(1_000_000)}1]}`, patch)).toThrow('too large');
+  const nulls = (length: number): string => {
+    const members = Array.from({ length }, (_, at) => `"member-${at}" : null`);
+    return `{"data":{${members.join(' , ')}}}`;
+  };
+  expect(read(nulls(100_000), patch)).not.toThrow();
+  expect(read(nulls(100_000), 'application/json')).toThrow('too large');
+  expect(read(nulls(150_002), patch)).toThrow('too large');
+});
+
+it('a patch may say what a long table was, and what it is to be', () => {
+  const [before, after] = ['1', '2'].map((cell) => `${cell},\\"a\\",`.repeat(110_000));
+  const steps = `[{"op":"test","path":"/data/a","value":"${before}"},{"op":"replace","path":"/data/a","value":"${after}"}]`;
+  expect(() => JSON.parse(steps) as unknown).not.toThrow();
+  expect(read(steps, 'application/json-patch+json')).not.toThrow();
+});

@@ -1,0 +1,93 @@
+// Long YAML is read by another thread, with the same result and the same words.
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { clearImmediate, setImmediate } from 'node:timers';
+import { readLongYaml } from '../../../apiserver/rest/yaml-worker-client.js';
+import { decodeValue, type Decoded } from '../../../apiserver/schema/decode.js';
+
+const head = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';
+const long = `${head}data:\n${'  a: "1"\n'.repeat(10_000)}`;
+const { signal } = new AbortController();
+
+const read = (text: string, until = signal, whom = 'ann'): Promise<Decoded> | undefined =>
+  readLongYaml(
+    {
+      body: Buffer.from(text),
+      signal: until,
+      user: { name: whom, uid: '', groups: [], extra: {} },
+    },
+    'ConfigMap',
+  );
+const readHere = (text: string): Decoded =>
+  decodeValue(Buffer.from(text), 'application/yaml', 'ConfigMap');
+
+describe('readLongYaml', () => {
+  let turns = 0;
+  let next: NodeJS.Immediate;
+  const count = (): void => {
+    turns++;
+    next = setImmediate(count);
+  };
+  beforeEach(() => {
+    turns = 0;
+    next = setImmediate(count);
+  });
+  afterEach(() => {
+    clearImmediate(next);
+  });
+
+  it('finds the same, while others are served', async () => {
+    const text = `${long}  n: 12345678901234567890\n  t: "\\x41\\u0000\\n"\n  l: |\n${'    x\n\n'.repeat(100)}`;
+    expect(await read(text)).toEqual(readHere(text));
+    expect(turns).toBeGreaterThan(2);
+  });
+
+  it('refuses in the same words', async () => {
+    const text = `${long}  x: *nobody\n`;
+    const refusal = await read(text)?.catch((error: unknown) => error);
+    expect(() => readHere(text)).toThrow((refusal as Error).message); // as: or the test fails
+    expect(refusal).toMatchObject({ code: 400, reason: 'BadRequest' });
+  });
+
+  it('refuses what is too much as JSON', async () => {
+    const keys = Array.from({ length: 200_000 }, (_, i) => i.toString(36));
+    const refusal = await read(`${head}data: {${keys.join()}}`)?.catch((error: unknown) => error);
+    expect(refusal).toMatchObject({ code: 413, reason: 'RequestEntityTooLarge' });
+  });
+
+  it('leaves short texts to who asks, and reads JSON without a thread', async () => {
+    expect(read(head)).toBeUndefined();
+    const object = { data: { a: 'x'.repeat(100_000) } };
+    expect(await read(JSON.stringify(object))).toEqual({ value: object, duplicates: [] });
+    expect(turns).toBe(0);
+  });
+
+  it('reads one after the other, and forgets at once whoever leaves', async () => {
+    const leaving = new AbortController();
+    const ends: string[] = [];
+    const told = async (name: string, reading: Promise<unknown> | undefined): Promise<unknown> => {
+      const end = await reading?.catch((error: unknown) => error);
+      ends.push(name);
+      return end;
+    };
+    const all = [
+      told('first', read(long)),
+      told('left', read(long, leaving.signal)),
+      told('third', read(long)),
+    ];
+    leaving.abort(new Error('gone'));
+    const [first, left, third] = await Promise.all(all);
+    expect(ends).toEqual(['left', 'first', 'third']);
+    expect(left).toEqual(new Error('gone'));
+    expect(first).toEqual(third);
+  });
+
+  it('lets users take turns: who sends many waits behind his own', async () => {
+    const ends: string[] = [];
+    const reading = async (whom: string): Promise<void> => {
+      await read(long, signal, whom);
+      ends.push(whom);
+    };
+    await Promise.all(['ann', 'ann', 'ann', 'ann', 'bob'].map(reading));
+    expect(ends).toEqual(['ann', 'ann', 'bob', 'ann', 'ann']);
+  });
+});

@@ -1,0 +1,66 @@
+// What Go programs set to zero on purpose. The bodies are bytes that k8s.io/api 0.37 writes.
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { ProtobufDecoder } from '../../../apiserver/schema/protobuf/decode.js';
+
+const decoder = new ProtobufDecoder();
+const decoded = (...lines: readonly string[]): unknown =>
+  decoder.decode(Buffer.from(lines.join(''), 'base64'));
+
+type Rows = Readonly<Record<string, readonly [number, string, string?]>>;
+
+describe('a Go program that sets', () => {
+  it('maxUnavailable to 0 means 0, not the default', () => {
+    const budget = decoded(
+      'azhzAAogCglwb2xpY3kvdjESE1BvZERpc3J1cHRpb25CdWRnZXQSKQoRCgFwEgAaACIAKgAyADgAQgASCBoGCAAQABoA',
+      'GgoIABgAIAAoADAAGgAiAA==',
+    );
+    expect(budget).toHaveProperty('spec', { maxUnavailable: 0 });
+  });
+
+  it('a surge to the number 0 or the empty text, or a time to the first second of 1970, sends it', () => {
+    const deployment = decoded(
+      'azhzAAoVCgdhcHBzL3YxEgpEZXBsb3ltZW50EnIKFAoAEgAaACIAKgAyADgAQgQIABAAEkwaMAoQCgASABoAIgAqADIA',
+      'OABCABIcGgAyAEIASgBSAFgAYABoAIIBAIoBAJoBAMIBACIUCgASEAoGCAAQABoAEgYIARAAGgAoADgAGgwIABAAGAAg',
+      'ACgAOAAaACIA',
+    );
+    expect(deployment).toMatchObject({
+      metadata: { creationTimestamp: '1970-01-01T00:00:00Z' },
+      spec: { strategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: '' } } },
+    });
+  });
+
+  it('defaults of a schema to false, 0 or "", and allows no additional properties', () => {
+    const definition = decoded(
+      'azhzAAozChdhcGlleHRlbnNpb25zLms4cy5pby92MRIYQ3VzdG9tUmVzb3VyY2VEZWZpbml0aW9uEqICChAKABIAGgAi',
+      'ACoAMgA4AEIAEv8BCgAaCAoAEgAiACoAIgA67AEKAnYxEAAYACLfAQrcAQoAEgAiACoAMgA6AFAAYAB6AJABAOoBLAoB',
+      'YRInCgASACIAKgAyADoAQgcKBWZhbHNlUABgAHoAkAEAqAIAuAIAwAIA6gEoCgFiEiMKABIAIgAqADIAOgBCAwoBMFAA',
+      'YAB6AJABAKgCALgCAMACAOoBKQoBYxIkCgASACIAKgAyADoAQgQKAiIiUABgAHoAkAEAqAIAuAIAwAIA6gEwCgFkEisK',
+      'ABIAIgAqADIAOgBQAGAAegCQAQCiAQQKAiIiogEDCgEwqAIAuAIAwAIA8gECCACoAgC4AgDAAgA4AFAAGgwSCAoAEgAi',
+      'ACoAIAAaACIA',
+    );
+    expect(definition).toHaveProperty('spec.versions.0.schema.openAPIV3Schema', {
+      additionalProperties: false,
+      properties: {
+        a: { default: false },
+        b: { default: 0 },
+        c: { default: '' },
+        d: { enum: ['', 0] },
+      },
+    });
+  });
+});
+
+describe('the table of protobuf messages', () => {
+  const table = JSON.parse(
+    readFileSync(new URL('../../../../schemas/protobuf.json', import.meta.url), 'utf8'),
+  ) as Readonly<Record<string, Rows>>; // as: the file is ours
+
+  it('describes every message that it names', () => {
+    const named = Object.values(table).flatMap((rows) =>
+      Object.values(rows).map(([, type]) => type),
+    );
+    const missing = named.filter((type) => type.includes('.') && !Object.hasOwn(table, type));
+    expect(missing).toEqual([]);
+  });
+});

@@ -1,0 +1,159 @@
+// Objects in protobuf: what the encoder writes, the decoder reads back.
+import { describe, expect, it } from '@jest/globals';
+import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
+import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
+import {
+  apiVersionOf,
+  type GroupVersionKind,
+  type Json,
+  type JsonObject,
+} from '../../../../apiserver/apimachinery/kube-object.js';
+import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
+import { kubernetesTypes, refName } from '../../../../apiserver/schema/type-registry.js';
+import {
+  bodyOf,
+  encodeInSteps,
+  encodeObject,
+  type Encoded,
+} from '../../../../apiserver/schema/protobuf/encode.js';
+import { ProtobufDecoder } from '../../../../apiserver/schema/protobuf/decode.js';
+import { kinds } from '../../../support/kinds.js';
+
+const decoder = new ProtobufDecoder();
+
+function inSteps(object: JsonObject): Encoded | undefined {
+  const steps = encodeInSteps(object);
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+function thereAndBack(object: JsonObject): JsonObject {
+  const encoded = encodeObject(object);
+  if (encoded === undefined) throw new Error('no protobuf');
+  expect(inSteps(object)).toEqual(encoded);
+  return decoder.decode(bodyOf(encoded));
+}
+
+/** Definitions that are no plain schema, and what may stand for them. */
+const values: Readonly<Record<string, readonly Json[]>> = {
+  Quantity: ['100m', '0'],
+  Time: ['2026-03-04T05:06:07Z', '1970-01-01T00:00:00Z', '1969-12-31T23:59:59Z'],
+  MicroTime: ['2026-03-04T05:06:07.000089Z', '2026-03-04T05:06:07.000000Z'],
+  IntOrString: [80, 0, 'http', ''],
+  RawExtension: [{ apiVersion: 'a/v1', kind: 'B', nothing: null }],
+  FieldsV1: [{ 'f:metadata': { 'f:labels': {} } }],
+  JSON: [{ a: [1, null] }, false, 0, '', [], 12345678901234567890n],
+  JSONSchemaPropsOrArray: [{ type: 'string' }, [{ type: 'string' }, { type: 'integer' }]],
+  JSONSchemaPropsOrBool: [{ type: 'string' }, true, false],
+  JSONSchemaPropsOrStringArray: [{ type: 'string' }, ['a', 'b']],
+};
+
+/** Makes a value with every field of a schema set, each time with other ones. */
+class Filler {
+  #count = 0;
+  readonly #within: string[] = [];
+
+  fill(node: SchemaNode): Json {
+    const name = refName(node);
+    if (name === undefined) return this.#plain(node);
+    const own = values[name.slice(name.lastIndexOf('.') + 1)];
+    this.#count += 1;
+    if (own !== undefined) return own[this.#count % own.length] ?? null;
+    // Schemas hold schemas.
+    if (this.#within.filter((outer) => outer === name).length > 1) return {};
+    this.#within.push(name);
+    const value = this.#plain(kubernetesTypes.get(name));
+    this.#within.pop();
+    return value;
+  }
+
+  #plain(node: SchemaNode): Json {
+    const { type, format, items, properties, additionalProperties } = node;
+    this.#count += 1;
+    switch (type) {
+      case 'boolean':
+        return true;
+      case 'integer':
+        return format === 'int64' ? -9007199254740993n : -this.#count;
+      case 'number':
+        return this.#count + 0.5;
+      case 'array':
+        return [this.fill(items ?? {}), this.fill(items ?? {})];
+      case 'object': {
+        if (typeof additionalProperties === 'object')
+          return { b: this.fill(additionalProperties), a: this.fill(additionalProperties) };
+        // A kind within another one has no kind and apiVersion in protobuf.
+        const isKind = node['x-kubernetes-group-version-kind'] !== undefined;
+        const members = Object.entries(properties ?? {}).filter(
+          ([key]) => !isKind || (key !== 'kind' && key !== 'apiVersion'),
+        );
+        return Object.fromEntries(members.map(([key, member]) => [key, this.fill(member)]));
+      }
+      default:
+        return format === 'byte' ? 'AP8=' : `tëxt ${this.#count}`;
+    }
+  }
+}
+
+const served = builtInResources(kinds).flatMap(({ group, version, kind, schema, subresources }) => [
+  { group, version, kind, schema },
+  ...Object.values(subresources)
+    .filter(({ verbs }) => verbs[0] !== 'connect')
+    .map((subresource) => ({ ...subresource.kind, schema: subresource.schema })),
+]);
+
+describe('an object with every field of its schema set', () => {
+  it('comes back from protobuf as it was, whatever its kind', () => {
+    const broken = served.filter(({ group, version, kind, schema }) => {
+      const object = {
+        ...(new Filler().fill({ $ref: schema ?? '' }) as JsonObject), // as: a kind's schema is an object's
+        apiVersion: apiVersionOf(group, version),
+        kind,
+      };
+      return !equalJson(thereAndBack(object), object);
+    });
+    expect(
+      broken.map(({ group, version, kind }: GroupVersionKind) => [group, version, kind]),
+    ).toEqual([]);
+    expect(served.length).toBeGreaterThan(80);
+  });
+});
+
+describe('an object in protobuf', () => {
+  it('keeps zeros, and empty lists and maps are absent', () => {
+    const spec = {
+      replicas: 0,
+      selector: {},
+      template: { spec: { volumes: [{ name: 'v', emptyDir: {} }] } },
+    };
+    const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', spec };
+    expect(thereAndBack(deployment)).toEqual(deployment);
+    const data = { a: '', __proto__: null };
+    const config = { apiVersion: 'v1', kind: 'ConfigMap', data, binaryData: {} };
+    expect(thereAndBack(config)).toEqual({ apiVersion: 'v1', kind: 'ConfigMap', data: { a: '' } });
+  });
+
+  it('is without what the table does not know', () => {
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', colour: 'red' }, mood: 1 };
+    expect(thereAndBack(pod)).toEqual({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } });
+  });
+
+  it('is not to be had of a custom resource', () => {
+    expect(encodeObject({ apiVersion: 'example.com/v1', kind: 'Widget' })).toBeUndefined();
+  });
+
+  it('has the bytes that Go writes, where every field is set', () => {
+    // corev1.ComponentCondition in a ComponentStatus, marshalled by k8s.io/api 0.36.
+    const condition = { type: 'Healthy', status: 'True', message: 'ok', error: 'é' };
+    const encoded = encodeObject({
+      apiVersion: 'v1',
+      kind: 'ComponentStatus',
+      conditions: [condition],
+    });
+    expect(Buffer.from(encoded?.message ?? []).toString('latin1')).toBe(
+      '\x12\x17\x0a\x07Healthy\x12\x04True\x1a\x02ok"\x02\xc3\xa9',
+    );
+  });
+});

@@ -1,0 +1,123 @@
+// Users' regular expressions: Go's syntax and words, linear time, bounded memory.
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { RE2JS } from 're2js';
+import {
+  GoPattern,
+  goPattern,
+  MatchSteps,
+  PatternCache,
+  PatternError,
+} from '../../../../apiserver/schema/regex/re2.js';
+import { patternSize } from '../../../../apiserver/schema/regex/pattern-size.js';
+
+describe("Go's regular expressions", () => {
+  it.each([
+    ['(?i)^abc$', 'ABC'],
+    ['^a(?i:b)c$', 'aBc'],
+    ['^[[:alpha:]_]+$', 'aB_'],
+    ['\\Aa\\z', 'a'],
+    ['^(?P<x>a)b$', 'ab'],
+    ['^[a-z\\-]+\\-$', 'a-b-'],
+    ['^\\pL+$', 'äß'],
+    ['^\\Qa.b\\E$', 'a.b'],
+    ['^[^[]$', 'a'],
+    ['^.$', '😀'],
+    ['\\bb\\b', 'a b c'],
+    ['(?m)^b$', 'a\nb\nc'],
+    ['', ''],
+  ])('%s matches %s', (pattern, text) => {
+    expect(goPattern(pattern).matches(text)).toBe(true);
+  });
+
+  it.each([
+    ['a$', 'a\n'],
+    ['^.$', '\n'],
+    ['\\bb', 'ab'],
+  ])('%s does not match %j', (pattern, text) => {
+    expect(goPattern(pattern).matches(text)).toBe(false);
+  });
+
+  // What Go 1.26's regexp.Compile says.
+  it.each([
+    ['(?!a)', 'invalid or unsupported Perl syntax: `(?!`'],
+    ['(a)\\1', 'invalid escape sequence: `\\1`'],
+    ['(', 'missing closing ): `(`'],
+    ['a)', 'unexpected ): `a)`'],
+    ['[z-a]', 'invalid character class range: `z-a`'],
+    ['*a', 'missing argument to repetition operator: `*`'],
+    ['a**', 'invalid nested repetition operator: `**`'],
+    ['a{1001}', 'invalid repeat count: `{1001}`'],
+    ['(a{50}){50}', 'invalid repeat count: `{50}`'],
+    ['a\\', 'trailing backslash at end of expression: ``'],
+  ])('%s is none', (pattern, why) => {
+    expect(() => goPattern(pattern)).toThrow(new PatternError(`error parsing regexp: ${why}`));
+  });
+
+  it('are matched as their own package matches them', () => {
+    const atoms = ['a', 'b', '.', '[ab]', '\\b', '^', '$', '\\B', '(?m:^)', '(?m:$)', '\n', 'é'];
+    const part = fc.tuple(
+      fc.constantFrom(...atoms),
+      fc.constantFrom('', '*', '+?', '{2}', '{0,3}'),
+    );
+    const pattern = fc
+      .array(part, { maxLength: 6 })
+      .map((parts) => parts.map(([atom, times]) => `(?:${atom})${times}`).join(''));
+    const text = fc.string({
+      unit: fc.constantFrom('a', 'b', '\n', ' ', 'é', '😀'),
+      maxLength: 12,
+    });
+    fc.assert(
+      fc.property(pattern, text, (source, value) => {
+        expect(new GoPattern(source).matches(value)).toBe(RE2JS.compile(source).test(value));
+      }),
+      { numRuns: 500 },
+    );
+  });
+});
+
+describe('a hostile pattern', () => {
+  it('takes steps by the length of the text, not by their power', () => {
+    const steps = new MatchSteps();
+    const before = steps.left;
+    expect(goPattern('^(([a-z0-9]+)-?)+$').matches(`${'a'.repeat(10_000)}!`, steps)).toBe(false);
+    expect(before - steps.left).toBeLessThan(50_000);
+  });
+
+  it('that looks at a thousand places for each character ends when its steps are used up', () => {
+    const text = 'abbab'.repeat(200_000);
+    expect(goPattern('(a|b)*a(a|b){900}c').matches(text)).toBeUndefined();
+  });
+
+  it('is refused before it is compiled when its repetitions make it huge', () => {
+    const large = 'x{1000}'.repeat(1_000);
+    expect(patternSize(large)).toBe(1_000_000);
+    expect(() => goPattern(large)).toThrow(/^error parsing regexp: expression too large: /);
+  });
+
+  it.each([
+    ['abc', 3],
+    ['a{3}', 3],
+    ['a{2,5}b', 6],
+    ['(?:ab{10}){10}', 140],
+    ['[a-z]{10}', 10],
+    ['[]{9}]{10}', 10],
+    ['\\Q{9}\\E', 3],
+    ['\\{9}', 3],
+  ])('%s has the size %d', (pattern, size) => {
+    expect(patternSize(pattern)).toBeGreaterThanOrEqual(size);
+    expect(patternSize(pattern)).toBeLessThan(size * 1.5);
+  });
+});
+
+describe('compiled patterns', () => {
+  it('are kept up to a number of bytes; those used last stay', () => {
+    const cache = new PatternCache(3_000_000);
+    const kept = cache.get('kept');
+    for (let index = 0; index < 500; index++) {
+      cache.get(`^[a-z]{100}${index}$`).matches('a'.repeat(90));
+      expect(cache.get('kept')).toBe(kept);
+      expect(cache.sizeBytes).toBeLessThanOrEqual(3_000_000);
+    }
+  });
+});

@@ -1,0 +1,74 @@
+// The admin's kubeconfig: there when the server says it is well, and never another server's.
+import { existsSync } from 'node:fs';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { request } from 'node:https';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { writePrivate } from '../../../apiserver/pki/pki.js';
+import { parseFlags } from '../../../apiserver/flags/config.js';
+import { startServer, type RunningServer } from '../../../apiserver/server/server.js';
+import { freePorts } from '../../support/free-ports.js';
+
+let folder: string;
+const running: RunningServer[] = [];
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'frontdesk-kubeconfig-'));
+});
+afterAll(async () => {
+  for (const server of running) await server.stop();
+  await rm(folder, { recursive: true });
+});
+
+async function start(...flags: string[]): Promise<RunningServer> {
+  const server = await startServer(parseFlags(['--secure-port=0', ...flags]));
+  running.push(server);
+  return server;
+}
+
+const statusOf = (port: number, path: string): Promise<number> =>
+  new Promise((resolve) => {
+    const options = { port, path, host: '127.0.0.1', rejectUnauthorized: false, agent: false };
+    const sent = request(options, (response) => {
+      response.resume();
+      resolve(response.statusCode ?? 0);
+    });
+    sent.on('error', () => {
+      resolve(0);
+    });
+    sent.end();
+  });
+
+it.each(['/healthz', '/readyz'])('is there once %s says ok', async (path) => {
+  const dataDir = join(folder, path);
+  const [port = 0] = await freePorts(1);
+  const starting = start(`--data-dir=${dataDir}`, '--in-memory', `--secure-port=${port}`);
+  while ((await statusOf(port, path)) !== 200);
+  expect(existsSync(join(dataDir, 'kubeconfig'))).toBe(true);
+  await starting;
+});
+
+it('stays that of the server on disk when one in memory starts in its folder', async () => {
+  const flag = `--data-dir=${join(folder, 'shared')}`;
+  const durable = await start(flag);
+  const before = await readFile(durable.kubeconfigPath ?? '', 'utf8');
+  const other = await start(flag, '--in-memory');
+  expect(await readFile(durable.kubeconfigPath ?? '', 'utf8')).toBe(before);
+  expect(await readFile(other.kubeconfigPath ?? '', 'utf8')).toContain(`server: ${other.url}\n`);
+});
+
+it('is where it was when a server in memory starts again on its port', async () => {
+  const [port = 0] = await freePorts(1);
+  const flags = [`--data-dir=${join(folder, 'again')}`, '--in-memory', `--secure-port=${port}`];
+  const before = await start(...flags);
+  await before.stop();
+  expect((await start(...flags)).kubeconfigPath).toBe(before.kubeconfigPath);
+});
+
+it('can be written by several at a time', async () => {
+  const path = join(folder, 'contested');
+  await Promise.all(Array.from({ length: 20 }, (_, i) => writePrivate(path, `text ${i}`)));
+  expect(await readFile(path, 'utf8')).toMatch(/^text \d+$/);
+  expect((await readdir(folder)).filter((name) => name.endsWith('.new'))).toEqual([]);
+});

@@ -1,0 +1,181 @@
+// Keys and certificates change while the server runs: new connections see the new ones, and who was trusted no longer is not served.
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { Agent } from 'node:https';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { connect } from 'node:tls';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { checkCertificate } from '../../../apiserver/server/certs/credential-files.js';
+import { OwnPki } from '../../../apiserver/server/certs/rotation.js';
+import {
+  createAuthority,
+  createClientCertificate,
+  createServerCertificate,
+  newKey,
+  type KeyPair,
+} from '../../../apiserver/pki/certificates.js';
+import { validity } from '../../../apiserver/pki/pki.js';
+import { systemTimeMs } from '../../../store/index.js';
+import { PatientClock } from '../../support/deferred-timer-clock.js';
+import { TestServer } from '../../support/running-server.js';
+
+const dayMs = 24 * 3600 * 1000;
+const valid = validity(systemTimeMs(), 100);
+const lookMs = 5_000;
+
+it('the certificates that a server made are made again a month before they expire', async () => {
+  const pki = await OwnPki.open({ directory: undefined, keep: false, hosts: ['localhost'] });
+  const { authority, serving, admin } = pki;
+  expect(await pki.renew(systemTimeMs() + 300 * dayMs)).toBe(false);
+  expect(await pki.renew(systemTimeMs() + 340 * dayMs)).toBe(true);
+  expect(pki.authority).toBe(authority);
+  expect(pki.serving.certificate).not.toBe(serving.certificate);
+  expect(pki.admin.certificate).not.toBe(admin.certificate);
+});
+
+it('a server that runs keeps its authority to the end, in its files too', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-renewal-'));
+  const pki = await OwnPki.open({ directory, keep: true, hosts: ['localhost'] });
+  const { authority } = pki;
+  expect(await pki.renew(systemTimeMs() + 3640 * dayMs)).toBe(true);
+  expect(pki.authority).toBe(authority);
+  expect(await readFile(join(directory, 'ca.crt'), 'utf8')).toBe(authority);
+  expect(await readFile(join(directory, 'admin.crt'), 'utf8')).toBe(pki.admin.certificate);
+  await rm(directory, { recursive: true });
+});
+
+it('a file with a certificate that cannot be read is not used, whatever else is in it', () => {
+  const { certificate } = createAuthority('good', valid);
+  const broken = certificate.replace(/M/g, 'N');
+  expect(checkCertificate(certificate + certificate)).toBe(certificate + certificate);
+  expect(() => checkCertificate(certificate + broken)).toThrow('cannot be read');
+  expect(() => checkCertificate('')).toThrow('no PEM certificate in it');
+});
+
+describe('files that flags name', () => {
+  const clock = new PatientClock(lookMs);
+  const [old, young] = ['old', 'young'].map((name) => createAuthority(name, valid)) as [
+    KeyPair,
+    KeyPair,
+  ]; // as: two names
+  const servingOf = (name: string): KeyPair =>
+    createServerCertificate(old, 'old', name, ['127.0.0.1'], valid);
+  const clientOf = (authority: KeyPair, issuer: string): Agent => {
+    const subject = { commonName: 'ann', organizations: ['system:masters'] };
+    const { certificate: cert, key } = createClientCertificate(authority, issuer, subject, valid);
+    return new Agent({ keepAlive: true, maxSockets: 1, ca: old.certificate, cert, key });
+  };
+  let scratch: TestServer;
+  let server: TestServer;
+  const at = (name: string): string => join(scratch.folder, name);
+  const put = (name: string, text: string): Promise<void> => writeFile(at(name), text);
+  beforeAll(async () => {
+    scratch = await TestServer.start();
+    const first = servingOf('first');
+    await put('tls.crt', first.certificate);
+    await put('tls.key', first.key);
+    await put('ca.crt', old.certificate);
+    await put('sa.key', newKey());
+    const flags = [
+      `--tls-cert-file=${at('tls.crt')}`,
+      `--tls-private-key-file=${at('tls.key')}`,
+      `--client-ca-file=${at('ca.crt')}`,
+      `--service-account-signing-key-file=${at('sa.key')}`,
+    ];
+    server = await TestServer.start(flags, { clock });
+  });
+  afterAll(() => Promise.all([server.stop(), scratch.stop()]));
+
+  const shownName = (): Promise<string> =>
+    new Promise((resolve, reject) => {
+      const socket = connect({ port: server.port, rejectUnauthorized: false }, () => {
+        const { CN } = socket.getPeerCertificate().subject;
+        socket.destroy();
+        resolve(String(CN));
+      });
+      socket.once('error', reject);
+    });
+
+  /** The files are read some turns after the clock has struck. */
+  async function until(isSo: () => Promise<boolean>): Promise<void> {
+    for (let at = 0; at < 2_000; at++) {
+      clock.pass(lookMs);
+      if (await isSo()) return;
+    }
+    throw new Error('it never came');
+  }
+
+  it('tokens are signed with a new key, and those of before hold', async () => {
+    const ann = clientOf(old, 'old');
+    const path = '/api/v1/namespaces/default/serviceaccounts/default/token';
+    const tokenOf = async (): Promise<string> => {
+      const { json } = await server.ask(path, { method: 'POST', body: '{}', agent: ann });
+      return (json['status'] as { token: string }).token; // as: a TokenRequest's
+    };
+    const headOf = (token: string): string | undefined => token.split('.')[0];
+    const before = await tokenOf();
+    await put('sa.key', newKey());
+    await until(async () => headOf(await tokenOf()) !== headOf(before));
+    const stranger = new Agent({ ca: old.certificate });
+    for (const token of [before, await tokenOf()]) {
+      const headers = { authorization: `Bearer ${token}` };
+      expect((await server.ask('/api', { agent: stranger, headers })).code).toBe(200);
+    }
+    for (const agent of [ann, stranger]) agent.destroy();
+  });
+
+  it('a certificate is served when its key is there, too', async () => {
+    const second = servingOf('second');
+    expect(await shownName()).toBe('first');
+    await put('tls.crt', second.certificate);
+    clock.pass(lookMs);
+    expect(await shownName()).toBe('first');
+    await put('tls.key', second.key);
+    await until(async () => (await shownName()) === 'second');
+  });
+
+  it('who has a certificate of an authority that is gone is refused, on old connections too', async () => {
+    const [ann, newAnn] = [clientOf(old, 'old'), clientOf(young, 'young')];
+    const codeOf = async (agent: Agent): Promise<number> => (await ask(agent)).code;
+    const ask = (agent: Agent) => server.ask('/api/v1/nodes', { agent });
+    expect([await codeOf(ann), await codeOf(newAnn)]).toEqual([200, 401]);
+    const { cert, key } = ann.options;
+    const silent = connect({ port: server.port, rejectUnauthorized: false, cert, key });
+    await once(silent, 'secureConnect');
+    await put('ca.crt', young.certificate);
+    await until(async () => (await codeOf(ann)) === 401);
+    // Its agent goes on with the session of before.
+    ann.destroy();
+    expect(await codeOf(ann)).toBe(401);
+    silent.write('GET /api/v1/nodes HTTP/1.1\r\nHost: here\r\nConnection: close\r\n\r\n');
+    expect(await text(silent)).toMatch(/^HTTP\/1.1 401 /);
+    newAnn.destroy();
+    expect(await codeOf(newAnn)).toBe(200);
+    for (const agent of [ann, newAnn]) agent.destroy();
+  });
+
+  it('a file is not followed that holds a broken certificate, or makes users proxies', async () => {
+    await put('users.crt', old.certificate);
+    await put('proxies.crt', young.certificate);
+    const told: string[] = [];
+    const files = [
+      `--client-ca-file=${at('users.crt')}`,
+      `--requestheader-client-ca-file=${at('proxies.crt')}`,
+    ];
+    const log = (message: string): void => void told.push(message);
+    const other = await TestServer.start(files, { clock, log });
+    const { cert, key } = clientOf(old, 'old').options;
+    const ann = new Agent({ ca: other.authority, cert, key });
+    const broken = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+    const codeOf = async () => (await other.ask('/api/v1/nodes', { agent: ann })).code;
+    for (const more of [broken, young.certificate]) {
+      told.length = 0;
+      await put('users.crt', old.certificate + more);
+      await until(async () => (await codeOf()) !== 200 || told.length > 0);
+      expect([await codeOf(), ...told]).toEqual([200, 'changed file cannot be used']);
+    }
+    await other.stop();
+  });
+});

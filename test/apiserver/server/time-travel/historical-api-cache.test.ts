@@ -1,0 +1,132 @@
+// How many moments of the past are open, whoever asks for how many.
+import { EventEmitter } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { Past } from '../../../../apiserver/server/time-travel/historical-api-cache.js';
+import { Call, type Handler, type Reply } from '../../../../apiserver/http/request-context.js';
+import type { KeyValueStore } from '../../../../store/index.js';
+import { openInMemoryStore } from '../../../support/in-memory-store.js';
+import { SteppedClock } from '../../../support/stepped-clock.js';
+
+const reply: Reply = { type: 'bytes', code: 200, contentType: '', body: new Uint8Array() };
+
+/** As node's, as far as a Call looks. */
+class Answer extends EventEmitter {
+  readonly destroyed = false;
+}
+
+let store: KeyValueStore;
+let clock: SteppedClock;
+let past: Past;
+/** Revisions whose API is open. */
+let open: Set<number>;
+/** What `open` waits for. */
+let opening: Promise<void>;
+
+const begin = (
+  revision: number,
+  groups: readonly string[] = [],
+): { replied: Promise<Reply>; end: () => void } => {
+  const answer = new Answer();
+  const request = { url: '/', headers: {} } as unknown as IncomingMessage; // as: all that is asked of it
+  const call = new Call(request, answer as unknown as ServerResponse, clock); // as: likewise
+  call.user = { ...call.user, groups };
+  return { replied: past.handle(call, revision), end: () => answer.emit('close') };
+};
+const ask = async (revision: number): Promise<void> => {
+  const { replied, end } = begin(revision);
+  await replied.finally(end);
+};
+
+beforeEach(async () => {
+  store = openInMemoryStore();
+  clock = new SteppedClock(0);
+  open = new Set();
+  opening = Promise.resolve();
+  const key = Uint8Array.of(1);
+  for (let revision = 2; revision <= 20; revision++)
+    await store.txn({ compare: [], success: [{ type: 'put', key, value: key }], failure: [] });
+  past = new Past({
+    store,
+    clock,
+    lifetime: new AbortController(),
+    open: async ({ currentRevision = 0 }, signal): Promise<Handler> => {
+      open.add(currentRevision);
+      signal.addEventListener('abort', () => open.delete(currentRevision));
+      await opening;
+      return () => Promise.resolve(reply);
+    },
+  });
+});
+afterEach(() => store.close());
+
+describe('the past', () => {
+  it('keeps the three moments that were used last', async () => {
+    for (const revision of [2, 3, 4, 2, 5]) await ask(revision);
+    expect([...open].sort()).toEqual([2, 4, 5]);
+  });
+
+  it('forgets what nobody has used for five minutes', async () => {
+    await ask(2);
+    clock.advance(4 * 60_000);
+    await ask(3);
+    clock.advance(2 * 60_000);
+    expect([...open]).toEqual([3]);
+  });
+
+  it('keeps what is watched, however long', async () => {
+    const { replied } = begin(2);
+    await replied;
+    clock.advance(3_600_000);
+    for (const revision of [3, 4, 5]) await ask(revision);
+    expect([...open].sort()).toEqual([2, 4, 5]);
+  });
+
+  it('refuses who asks for more at once than it opens at a time', async () => {
+    let go = (): void => undefined;
+    opening = new Promise((resolve) => (go = resolve));
+    const calls = [2, 3, 4, 5].map((revision) => begin(revision).replied);
+    const done = Promise.allSettled(calls);
+    await expect(calls[3]).rejects.toMatchObject({ code: 429 });
+    go();
+    const states = (await done).map(({ status }) => status);
+    expect(states).toEqual(['fulfilled', 'fulfilled', 'rejected', 'rejected']);
+  });
+
+  it('opens the next one after a rest, unless an administrator asks', async () => {
+    let go = (): void => undefined;
+    opening = new Promise((resolve) => (go = resolve));
+    const { replied } = begin(2);
+    while (open.size === 0) await new Promise(setImmediate);
+    clock.advance(500);
+    go();
+    await replied;
+    await expect(ask(3)).rejects.toMatchObject({ code: 429 });
+    await ask(2);
+    await begin(4, ['system:masters']).replied;
+    clock.advance(2_000);
+    await ask(3);
+  });
+
+  it('holds no more than six, though their clients read for ever', async () => {
+    const states: string[] = [];
+    for (let revision = 2; revision <= 10; revision++) {
+      const [state] = await Promise.allSettled([begin(revision).replied]);
+      states.push(state.status);
+    }
+    const [served, refused] = ['fulfilled', 'rejected'];
+    expect(states).toEqual([...Array<string>(6).fill(served), ...Array<string>(3).fill(refused)]);
+  });
+
+  it('says what there is in place of a revision that is not', async () => {
+    await store.compact(10);
+    await expect(ask(9)).rejects.toMatchObject({
+      code: 410,
+      message: 'revision 9 is compacted away: the oldest there is is 10',
+    });
+    await expect(ask(21)).rejects.toMatchObject({
+      code: 400,
+      message: 'revision 21 is yet to come: the newest is 20',
+    });
+  });
+});

@@ -1,0 +1,64 @@
+// What this server shows to webhooks: a kubeconfig has a user for each of them.
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { usersOfKubeconfig } from '../../../apiserver/webhook-client/kubeconfig-endpoint.js';
+import { start } from '../../support/cluster-in-process.js';
+import { startWebhook } from '../../support/webhook-server.js';
+
+let folder = '';
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
+});
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+const kubeconfigOf = (...names: readonly string[]): string => {
+  const path = join(folder, 'kubeconfig');
+  const users = names.map((name) => ({ name, user: { token: `for ${name}` } }));
+  writeFileSync(path, JSON.stringify({ users }));
+  return path;
+};
+
+it.each([
+  ['a.default.svc:8443', 'a.default.svc:8443'],
+  ['a.default.svc:443', 'a.default.svc'],
+  ['b.default.svc:443', '*.default.svc'],
+  ['hook.example.com:443', '*.example.com'],
+  ['example.com:443', '*'],
+])('%s sees the user %s', async (target, name) => {
+  const names = ['a.default.svc:8443', 'a.default.svc', '*.default.svc', '*.example.com', '*'];
+  const shownTo = await usersOfKubeconfig(kubeconfigOf(...names));
+  expect(shownTo(target)).toMatchObject({ headers: { Authorization: `Bearer for ${name}` } });
+});
+
+it('an admission webhook knows by its token who asks', async () => {
+  const server = await startWebhook(() => ({ allowed: true }));
+  const configuration = {
+    ...{ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'WebhookAdmissionConfiguration' },
+    kubeConfigFile: kubeconfigOf('*'),
+  };
+  const plugins = [{ name: 'ValidatingAdmissionWebhook', configuration }];
+  const path = join(folder, 'admission.json');
+  const kind = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AdmissionConfiguration' };
+  writeFileSync(path, JSON.stringify({ ...kind, plugins }));
+  const cluster = await start({ admissionControlConfigFile: path });
+  const rule = { apiGroups: [''], apiVersions: ['v1'], resources: ['secrets'], operations: ['*'] };
+  await cluster.client().create({
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingWebhookConfiguration',
+    metadata: { name: 'a' },
+    webhooks: [
+      {
+        ...{ name: 'a.example.com', admissionReviewVersions: ['v1'], sideEffects: 'None' },
+        clientConfig: { url: server.url, caBundle: server.caBundle },
+        rules: [rule],
+      },
+    ],
+  });
+  await cluster.client().create({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' } });
+  expect(server.authorization).toBe('Bearer for *');
+  await server.close();
+});

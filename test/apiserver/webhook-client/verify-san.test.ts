@@ -1,0 +1,23 @@
+// Names of certificates: what Go's clients take, and what they say of the others.
+import { expect, it } from '@jest/globals';
+import type { Certificate } from 'node:tls';
+import { misnamed } from '../../../apiserver/webhook-client/verify-san.js';
+
+const subject = { CN: 'hook.ns.svc' } as Certificate; // as: the other fields do not count
+
+it.each([
+  ['hook.ns.svc', 'DNS:a, DNS:hook.ns.svc', undefined],
+  ['hook.ns.svc', 'DNS:*.ns.svc', undefined],
+  ['127.0.0.1', 'DNS:a, IP Address:127.0.0.1', undefined],
+  ['hook.ns.svc', undefined, 'certificate relies on legacy Common Name field, use SANs instead'],
+  ['a.svc', undefined, 'certificate is not valid for any names, but wanted to match a.svc'],
+  ['a.svc', 'DNS:b, IP Address:1.2.3.4, DNS:c', 'certificate is valid for b, c, not a.svc'],
+  ['127.0.0.1', 'IP Address:1.2.3.4', 'certificate is valid for 1.2.3.4, not 127.0.0.1'],
+  [
+    '127.0.0.1',
+    'DNS:b',
+    `cannot validate certificate for 127.0.0.1 because it doesn't contain any IP SANs`,
+  ],
+])('%s, where the alternative names are %s: %s', (name, subjectaltname, why) => {
+  expect(misnamed(name, { subject, subjectaltname })?.message).toBe(why);
+});

@@ -1,0 +1,176 @@
+// Calls of a webhook: whom the client believes, and what it does when a connection is lost.
+import { getEventListeners } from 'node:events';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { laterTurn } from '../../../runtime/scheduler/yield.js';
+import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
+import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
+
+let hook: WebhookServer;
+let other: WebhookServer;
+const ours = new WebhookClient(laterTurn);
+beforeAll(async () => {
+  hook = await startWebhook(() => '{"a":1}');
+  other = await startWebhook(() => '');
+});
+afterAll(async () => {
+  ours.close();
+  await hook.close();
+  await other.close();
+});
+
+const host = '127.0.0.1';
+const call = ({
+  client = ours,
+  authorities = hook.certificate,
+  name = host,
+  signal = new AbortController().signal,
+  whom = '',
+  timeoutMs = 5_000,
+  asked = '{}',
+} = {}) =>
+  client.call(
+    {
+      url: hook.url,
+      address: { host, port: Number(new URL(hook.url).port) },
+      names: [host, name],
+      authorities,
+      isTrusted: false,
+    },
+    asked,
+    timeoutMs,
+    signal,
+    whom,
+  );
+
+it('believes a webhook whose own certificate is all that its bundle holds', async () => {
+  expect(await call()).toEqual({ a: 1 });
+  await expect(call({ authorities: other.certificate })).rejects.toThrow(
+    /local issuer|unknown authority/,
+  );
+});
+
+it('asks once more when a kept connection was closed meanwhile', async () => {
+  await call();
+  hook.closesKept = true;
+  expect(await call()).toEqual({ a: 1 });
+  hook.closesKept = false;
+});
+
+it('is not kept waiting by a webhook that switches to another protocol', async () => {
+  hook.switchesProtocol = true;
+  await expect(call()).rejects.toThrow('the webhook has switched to another protocol');
+  hook.switchesProtocol = false;
+  expect(await call()).toEqual({ a: 1 });
+});
+
+it('reads an answer that repeats a question, however large or deep, and not one that has many of its own', async () => {
+  const { answer } = hook;
+  const asked = JSON.stringify({ list: Array(300_000).fill(1), text: '<'.repeat(1_500_000) });
+  hook.answer = (review) => JSON.stringify(review).replaceAll('<', '\\u003c');
+  expect(JSON.stringify(await call({ asked }))).toBe(asked);
+  const deepest = `${'['.repeat(1_000)}${']'.repeat(1_000)}`;
+  hook.answer = () => `{"response":{"convertedObjects":[${deepest}]}}`;
+  expect(JSON.stringify(await call())).toContain(deepest);
+  hook.answer = () => JSON.stringify(Array(300_000).fill(1));
+  await expect(call()).rejects.toThrow('250001 values or more');
+  hook.answer = answer;
+});
+
+it('keeps the connection of a call that waits, however many other webhooks are called', async () => {
+  const { answer } = hook;
+  const leaving = new AbortController();
+  const small = new WebhookClient(laterTurn, 1);
+  let waiting: Promise<unknown> = Promise.resolve();
+  await new Promise<void>((arrived) => {
+    hook.answer = () => {
+      arrived();
+      return undefined;
+    };
+    waiting = call({ client: small, signal: leaving.signal });
+  });
+  hook.answer = answer;
+  const refused = expect(waiting).rejects.toThrow('aborted');
+  for (const name of ['a', 'b']) expect(await call({ client: small, name })).toEqual({ a: 1 });
+  leaving.abort();
+  await refused;
+  small.close();
+});
+
+it('leaves nothing with the signal of who asks, which may outlive millions of calls', async () => {
+  const { answer } = hook;
+  const { signal } = new AbortController();
+  const listeners = (): number => getEventListeners(signal, 'abort').length;
+  let whileAsked = 0;
+  hook.answer = (...asked) => {
+    whileAsked = listeners();
+    return answer(...asked);
+  };
+  await call({ signal });
+  hook.answer = answer;
+  expect([whileAsked, listeners()]).toEqual([1, 0]);
+});
+
+/** While as many of anna's calls are under way as there may be at a time, and more wait. */
+async function whileBusy(task: () => Promise<void>): Promise<void> {
+  const { answer } = hook;
+  const leaving = new AbortController();
+  let arrived = 0;
+  let ended: Promise<unknown> = Promise.resolve();
+  await new Promise<void>((isFull) => {
+    hook.answer = () => {
+      if (++arrived === 64) isFull();
+      return undefined;
+    };
+    const asked = { whom: 'anna', signal: leaving.signal, timeoutMs: 60_000 };
+    ended = Promise.allSettled(Array.from({ length: 70 }, () => call(asked)));
+  });
+  try {
+    await task();
+  } finally {
+    hook.answer = answer;
+    leaving.abort();
+    await ended;
+  }
+}
+
+it('answers who has asked nothing yet while it takes long with all that somebody else asks', async () => {
+  await whileBusy(async () => {
+    hook.answer = () => '{"a":1}';
+    expect(await call({ whom: 'otto' })).toEqual({ a: 1 });
+  });
+});
+
+it('has all of its time from when it is asked, however long the call has waited', async () => {
+  await whileBusy(async () => {
+    const startMs = performance.now();
+    await expect(call({ whom: 'anna', timeoutMs: 800 })).rejects.toThrow('deadline exceeded');
+    const waitedMs = 400;
+    expect(performance.now() - startMs).toBeGreaterThan(waitedMs + 790);
+  });
+});
+
+it('connects for who has asked little before all others are connected', async () => {
+  const cold = new WebhookClient(laterTurn);
+  const before = hook.reviews.length;
+  const many = Array.from({ length: 60 }, () => call({ client: cold, whom: 'anna' }));
+  await Promise.all([...many, call({ client: cold, whom: 'otto', asked: '{"otto":1}' })]);
+  const place = hook.reviews.slice(before).findIndex((review) => 'otto' in review);
+  expect(place).toBeLessThan(30);
+  cold.close();
+});
+
+it('gives a webhook no less time while this server is too busy to begin a connection', async () => {
+  const cold = new WebhookClient(laterTurn);
+  const still = new Int32Array(new SharedArrayBuffer(4));
+  let turnsLeft = 4;
+  const beBusy = (): void => {
+    Atomics.wait(still, 0, 0, 500);
+    if (--turnsLeft > 0) setImmediate(beBusy);
+  };
+  const earlier = Array.from({ length: 20 }, () => call({ client: cold, timeoutMs: 60_000 }));
+  const last = call({ client: cold, timeoutMs: 1_800 });
+  beBusy();
+  expect(await last).toEqual({ a: 1 });
+  await Promise.all(earlier);
+  cold.close();
+});

@@ -1,0 +1,52 @@
+import { expect, it } from '@jest/globals';
+import { configMap, useCli } from '../in-process.js';
+
+const cli = useCli({ objects: [configMap('a'), configMap('b')] });
+const remaining = async (): Promise<string[]> =>
+  (await cli.run('get', 'cm', '-o', 'name')).stdout.match(/(?<=\/)\w$/gm) ?? [];
+
+it.each([
+  [['cm', ''], 'resource name may not be empty'],
+  [['cm', 'a', ''], 'resource name may not be empty'],
+  [['cm/a', 'cm/'], 'resource name may not be empty'],
+  [['cm/a', 'cm'], 'expected RESOURCE/NAME, not "cm"'],
+  [['cm/a/b'], 'expected RESOURCE/NAME, not "cm/a/b"'],
+  [['cm', 'a', '..'], "may not be '..'"],
+  [['cm', 'a', 'cm/b'], "may not contain '/'"],
+  [['cm', 'a', '-n', '.'], 'invalid namespace "."'],
+  [['cm', 'a', '-f', 'file'], 'either resource names or -f'],
+])('delete %j is a usage error and deletes nothing', async (args, message) => {
+  const result = await cli.run('delete', ...args);
+  expect(result).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
+  expect(await remaining()).toEqual(['a', 'b']);
+});
+
+it.each([
+  ['client', 'configmap/a deleted (dry run)\n'],
+  ['server', 'configmap/a deleted (server dry run)\n'],
+])('delete --dry-run=%s deletes nothing', async (mode, stdout) => {
+  expect(await cli.run('delete', 'cm', 'a', `--dry-run=${mode}`)).toMatchObject({
+    code: 0,
+    stdout,
+  });
+  expect(await remaining()).toEqual(['a', 'b']);
+});
+
+it('delete continues after an unknown kind or a missing object, and fails', async () => {
+  const unknown = { apiVersion: 'gone.test/v1', kind: 'Gone', metadata: { name: 'g' } };
+  const file = await cli.write('set.yaml', configMap('a'), unknown, configMap('missing'));
+  const { code, stderr } = await cli.run('delete', '-f', file);
+  expect(code).toBe(1);
+  expect(stderr).toMatch(/document 2, line 3: Gone: .*\n.*document 3, line 5: .*not found\n$/);
+  expect(await remaining()).toEqual(['b']);
+});
+
+it('delete --ignore-not-found succeeds for a missing object', async () => {
+  const result = await cli.run('delete', 'cm', 'missing', 'a', '--ignore-not-found');
+  expect(result).toEqual({ code: 0, stdout: 'configmap/a deleted\n', stderr: '' });
+});
+
+it('get rejects an empty name and accepts -o table', async () => {
+  expect((await cli.run('get', 'cm', '')).stderr).toContain('resource name may not be empty');
+  expect((await cli.run('get', 'cm', 'a', '-o', 'table')).stdout).toMatch(/^NAME +DATA +AGE\na /);
+});

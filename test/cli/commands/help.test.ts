@@ -1,0 +1,93 @@
+// Help and completion: what the tables of commands and flags say, as a user asks for it.
+import { execFile } from 'node:child_process';
+import { describe, expect, it } from '@jest/globals';
+import { commands } from '../../../cli/command-table.js';
+import { describeCommand } from '../../../cli/commands/help.js';
+import { runCommand } from '../../support/server-process.js';
+
+describe('help', () => {
+  it('begins with what people do and fits a screen', async () => {
+    const { stdout, code } = await runCommand(['help']);
+    expect(code).toBe(0);
+    const lines = stdout.split('\n');
+    expect(lines.length).toBeLessThanOrEqual(30);
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
+    for (const name of Object.keys(commands)) expect(stdout).toContain(`\n  ${name} `);
+  });
+
+  it('tells of each command what it does and which flags it takes', async () => {
+    for (const [name, command] of Object.entries(commands)) {
+      const text = await describeCommand(name, command);
+      expect(text).toContain(command.does);
+      for (const flag of Object.keys(await command.flags())) expect(text).toContain(`--${flag}`);
+      for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
+    }
+    const { serve } = commands;
+    const said = serve && (await describeCommand('serve', serve));
+    expect((await runCommand(['serve', '--help'])).stdout).toBe(said);
+  });
+
+  it('tells letters beside their names, and what is refused apart from what is ignored', async () => {
+    expect((await runCommand(['help', 'get'])).stdout).toContain('  -n, --namespace NAME ');
+    const { stdout } = await runCommand(['help', 'etcd']);
+    expect(stdout).toMatch(/\nNot built, and refused:\n {2}--discovery, /);
+  });
+
+  it('names the forms of output that a command has, and no others', async () => {
+    const { stdout } = await runCommand(['help', 'inspect']);
+    expect(stdout).toMatch(/--output FORM +output format: yaml or json;/);
+    expect(await runCommand(['inspect', '-o', 'wide'])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('yaml, json'),
+    });
+  });
+
+  it('finds the command that was meant', async () => {
+    expect(await runCommand(['servr'])).toMatchObject({
+      code: 2,
+      stderr: 'frontdesk: unknown command "servr"; did you mean serve?\n',
+    });
+    expect(await runCommand(['nonsense'])).toMatchObject({
+      code: 2,
+      stderr: 'frontdesk: unknown command "nonsense"; see frontdesk help\n',
+    });
+  });
+});
+
+it('--version prints what version prints', async () => {
+  const { stdout } = await runCommand(['--version']);
+  expect(stdout).toMatch(/^frontdesk \d+\.\d+\.\d+\nKubernetes API v1\.\d+\.\d+\n$/);
+  expect((await runCommand(['version'])).stdout).toBe(stdout);
+});
+
+describe('completion', () => {
+  /** What bash would offer for the words of a command line, the last of them unfinished. */
+  async function offered(...words: string[]): Promise<string[]> {
+    const { stdout: script } = await runCommand(['completion', 'bash']);
+    const line = ['frontdesk', ...words].map((word) => `'${word}'`).join(' ');
+    const ask = `COMP_WORDS=(${line}); COMP_CWORD=${words.length}; _frontdesk; printf '%s\\n' "\${COMPREPLY[@]}"`;
+    return new Promise((resolve) => {
+      execFile('bash', ['-c', `${script}\n${ask}`], (_error, stdout) => {
+        resolve(stdout.trim().split('\n'));
+      });
+    });
+  }
+
+  it('of bash offers commands, verbs and the flags that the command takes', async () => {
+    expect(await offered('ins')).toEqual(['inspect']);
+    expect(await offered('snapshot', 're')).toEqual(['restore']);
+    expect(await offered('serve', '--in-m')).toEqual(['--in-memory']);
+    expect(await offered('--in-m')).toEqual(['--in-memory']);
+    expect(await offered('get', '--out')).toEqual(['--output=']);
+    expect(await offered('help', 'et')).toEqual(['etcd']);
+  });
+
+  it('is there for zsh and fish, and for no shell unheard of', async () => {
+    expect((await runCommand(['completion', 'zsh'])).stdout).toMatch(/^#compdef frontdesk\n/);
+    expect((await runCommand(['completion', 'fish'])).stdout).toContain('-l in-memory');
+    expect(await runCommand(['completion', 'dos'])).toMatchObject({
+      code: 2,
+      stderr: 'frontdesk: say which shell: bash, zsh, fish\n',
+    });
+  });
+});

@@ -1,0 +1,108 @@
+// Who set what: from an object's changes to the mark of each line, and to the text of the log.
+import { describe, expect, it } from '@jest/globals';
+import { blamed } from '../../../cli/history/blame.js';
+import { textOf } from '../../../cli/history/log.js';
+import { writersOf, type Fields, type KubernetesObject } from '../../../cli/history/managers.js';
+import { marksAfter, marksOfFirst, type Marked } from '../../../cli/history/blame-index.js';
+
+const managed = (manager: string, time: string, fieldsV1: Fields) => ({
+  manager,
+  operation: 'Update',
+  time,
+  fieldsV1,
+});
+const leaf = {};
+const containers = (fields: Fields): Fields => ({
+  'f:spec': { 'f:containers': { 'k:{"name":"web"}': { '.': leaf, 'f:name': leaf, ...fields } } },
+});
+const pod = (image: string, managedFields: object[]): KubernetesObject & { spec: object } => ({
+  kind: 'Pod',
+  metadata: { managedFields },
+  spec: { containers: [{ image, name: 'web' }], hostname: 'a' },
+});
+
+const created = '2026-01-02T03:04:05Z';
+const later = '2026-01-02T03:05:00Z';
+const maker = managed('maker', created, {
+  'f:spec': { ...containers({ 'f:image': leaf })['f:spec'], 'f:hostname': leaf },
+});
+const before = pod('nginx:1.29', [maker]);
+const after = pod('nginx:1.30', [
+  managed('maker', created, { 'f:spec': { 'f:hostname': leaf } }),
+  managed('setter', later, containers({ 'f:image': leaf })),
+]);
+
+/** Without times, which are the reader's own. */
+const blamedLines = (object: KubernetesObject, marked: Marked): string[] =>
+  blamed(object, marked)
+    .split('\n')
+    .map((line) => line.replace(/ {2}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d| {19}) {2}/, ' '));
+
+describe('the programs that made a change', () => {
+  it('are those whose entries are new', () => {
+    expect(writersOf(undefined, before, undefined)).toEqual({ managers: ['maker'], time: created });
+    expect(writersOf(before, after, undefined)).toEqual({ managers: ['setter'], time: later });
+  });
+
+  it('are those of the same second when no entry is new', () => {
+    expect(writersOf(after, after, '2026-01-02T03:05:00.678Z').managers).toEqual(['setter']);
+  });
+
+  it('are unknown when no entry tells', () => {
+    const nobody = { managers: [], time: undefined };
+    expect(writersOf(after, after, undefined)).toEqual(nobody);
+    expect(writersOf(after, after, '2026-01-02T03:06:00Z')).toEqual(nobody);
+  });
+});
+
+describe('blame', () => {
+  const change = { revision: 7, time: later, managers: ['setter'] };
+
+  it('keeps the mark of what a change leaves alone', () => {
+    const first = marksAfter(undefined, undefined, before, {
+      revision: 5,
+      time: created,
+      managers: ['maker'],
+    });
+    expect(blamedLines(after, marksAfter(first, before, after, change))).toEqual([
+      '5 maker   kind: Pod',
+      '5 maker   metadata: {}',
+      '5 maker   spec:',
+      '5 maker     containers:',
+      '7 setter    - image: nginx:1.30',
+      '5 maker       name: web',
+      '5 maker     hostname: a',
+      '',
+    ]);
+  });
+
+  it('names the owners of what is older than the history, with the revision it was there by', () => {
+    const lines = blamedLines(after, marksOfFirst(after, 6));
+    expect(lines).toContain('≤6 setter    - image: nginx:1.30');
+    expect(lines).toContain('≤6 maker   spec:');
+    expect(lines).toContain('≤6 maker     hostname: a');
+    expect(lines).toContain('≤6 -       kind: Pod');
+  });
+});
+
+describe('log', () => {
+  const change = { revision: 7, time: undefined, managers: ['setter'], user: 'alice' };
+
+  it('tells each field that changed', () => {
+    expect(textOf({ ...change, verb: 'updated', before, after })).toMatch(
+      /^revision 7 +updated by alice with setter\n {4}spec\.containers\[web\]\.image: "nginx:1\.29" → "nginx:1\.30"\n$/,
+    );
+  });
+
+  it('does not tell what a Secret holds', () => {
+    const secret = (value: string) => ({ kind: 'Secret', metadata: {}, data: { key: value } });
+    const text = textOf({
+      ...change,
+      verb: 'updated',
+      before: secret('b2xk'),
+      after: secret('bmV3'),
+    });
+    expect(text).toContain('data.key');
+    expect(text).not.toMatch(/b2xk|bmV3/);
+  });
+});

@@ -1,0 +1,125 @@
+// The questions: each object of objects/ as it is, and with each of its fields left out, emptied, repeated or wrong.
+// A real kube-apiserver was asked them once (record.ts); answers.long.test.ts asks them of this one.
+import { readdirSync, readFileSync } from 'node:fs';
+import { loadAll } from 'js-yaml';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
+import type { Json, JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+
+export interface Case {
+  /** `Pod 0 spec.hostname empty` */
+  readonly name: string;
+  readonly kind: string;
+  readonly path: string;
+  readonly body: Json;
+}
+
+/** GETs a path, and returns the parsed body. */
+export type Get = (path: string) => Promise<JsonObject>;
+
+const folder = new URL('../../../test/differential/objects/', import.meta.url);
+
+export async function allCases(get: Get): Promise<Case[]> {
+  const files = readdirSync(folder).sort();
+  const objects = files.flatMap((file) => loadAll(readFileSync(new URL(file, folder), 'utf8')));
+  const cases: Case[] = [];
+  // as: our own manifests
+  for (const [index, object] of (objects as KubeObject[]).entries()) {
+    const { kind } = object;
+    const path = `${await collectionOf(object, get)}?dryRun=All&fieldValidation=Strict`;
+    const add = (what: string, body: Json): void => {
+      cases.push({ name: `${kind} ${index} ${what}`, kind, path, body });
+    };
+    add('as it is', object);
+    for (const place of placesIn(object)) {
+      if (place[0] === 'apiVersion' || place[0] === 'kind') continue;
+      for (const [what, value] of wrongValues(valueAt(object, place)))
+        add(`${place.join('.')} ${what}`, changed(object, place, value));
+    }
+  }
+  return cases;
+}
+
+/** As discovery says. */
+async function collectionOf({ apiVersion, kind }: KubeObject, get: Get): Promise<string> {
+  const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
+  // as: an APIResourceList
+  const { resources } = (await get(root)) as unknown as {
+    resources: { name: string; kind: string; namespaced: boolean }[];
+  };
+  const found = resources.find((row) => row.kind === kind && !row.name.includes('/'));
+  if (found === undefined) throw new Error(`${apiVersion} has no ${kind}`);
+  return `${root}/${found.namespaced ? 'namespaces/default/' : ''}${found.name}`;
+}
+
+type Place = readonly string[];
+
+function* placesIn(value: Json, at: Place = []): Generator<Place> {
+  if (at.length > 0) yield at;
+  if (typeof value === 'object' && value !== null)
+    for (const [key, inner] of Object.entries(value)) yield* placesIn(inner ?? null, [...at, key]);
+}
+
+// as: a place that placesIn found
+const valueAt = (object: Json, place: Place): Json =>
+  place.reduce<Json>((value, key) => (value as JsonObject)[key] ?? null, object);
+
+/** Undefined: the field, or the item, goes. */
+function changed(object: KubeObject, place: Place, value: Json | undefined): Json {
+  const copy = cloneJson(object);
+  const parent = valueAt(copy, place.slice(0, -1));
+  const key = place.at(-1) ?? '';
+  if (Array.isArray(parent)) parent.splice(Number(key), 1, ...(value === undefined ? [] : [value]));
+  else if (value === undefined)
+    Reflect.deleteProperty(parent as JsonObject, key); // as: it holds the place
+  else (parent as JsonObject)[key] = value;
+  return copy;
+}
+
+type WrongValue = readonly [what: string, value: Json | undefined];
+
+const wrongTexts: readonly WrongValue[] = [
+  ['empty', ''],
+  ['odd', 'Bad_Name!'],
+  ['long', 'a'.repeat(260)],
+  ['a number', 7],
+  ['spaced', 'a b'],
+  ['-1 as text', '-1'],
+];
+const wrongNumbers: readonly WrongValue[] = [
+  ['-1', -1],
+  ['0', 0],
+  ['70', 70],
+  ['100000', 100_000],
+  ['5000000000', 5_000_000_000],
+  ['1.5', 1.5],
+  ['a text', 'x'],
+];
+
+function wrongValues(value: Json): readonly WrongValue[] {
+  const absent: readonly WrongValue[] = [
+    ['absent', undefined],
+    ['null', null],
+  ];
+  if (typeof value === 'string') return [...absent, ...wrongTexts];
+  if (typeof value === 'number') return [...absent, ...wrongNumbers];
+  if (typeof value === 'boolean') return [...absent, ['turned', !value], ['a text', 'true']];
+  if (Array.isArray(value))
+    return [
+      ...absent,
+      ['empty', []],
+      ['a map', {}],
+      ['repeating', [...value, ...value.slice(0, 1)]],
+      ['a text', 'x'],
+      ['of null', [null]],
+    ];
+  // as: what is left is an object
+  const members = value as JsonObject;
+  return [
+    ...absent,
+    ['empty', {}],
+    ['a list', []],
+    ['a text', 'x'],
+    ['with zzz', { ...members, zzz: 1 }],
+    ['with an odd key', { ...members, 'Bad !': 'x' }],
+  ];
+}

@@ -1,0 +1,71 @@
+// What a server says to the questions, beside what a real kube-apiserver said (answers.json). Run by itself it starts a
+// server, prints every difference, and writes the names of those that are only in the words to other-words.json:
+//
+//   node dist/test/differential/compare.js
+import { readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { ApiClient } from '../support/api-client.js';
+import { ServerProcess } from '../support/server-process.js';
+import { complaintsOf } from './answer.js';
+import { allCases, type Case } from './cases.js';
+
+const folder = new URL('../../../test/differential/', import.meta.url);
+const read = (name: string): unknown => JSON.parse(readFileSync(new URL(name, folder), 'utf8'));
+
+export interface Difference {
+  readonly name: string;
+  readonly real: readonly string[];
+  readonly ours: readonly string[];
+}
+
+export const isOfCode = ({ real, ours }: Difference): boolean => real[0] !== ours[0];
+
+/** Names of cases whose answer has the same code here, and other words. */
+export const otherWords = (): ReadonlySet<string> => new Set(read('other-words.json') as string[]); // as: written below
+
+export async function differences(): Promise<Difference[]> {
+  // as: record.ts wrote it
+  const { answers } = read('answers.json') as {
+    answers: Readonly<Record<string, readonly string[] | undefined>>;
+  };
+  const server = await ServerProcess.start([
+    // As the server that was asked: it had no accounts.
+    '--disable-admission-plugins=ServiceAccount',
+    '--in-memory',
+    '--service-cluster-ip-range=10.96.0.0/16',
+  ]);
+  const client = await ApiClient.fromKubeconfig(server.url, server.kubeconfigPath);
+  const found: Difference[] = [];
+  const compare = async ({ name, path, body }: Case): Promise<void> => {
+    const real = answers[name];
+    if (real === undefined) return;
+    const { code, json } = await client.post(path, body);
+    const ours = complaintsOf(code, json);
+    if (real.join('\n') !== ours.join('\n')) found.push({ name, real, ours });
+  };
+  try {
+    const cases = await allCases(async (path) => (await client.get(path)).json);
+    const waiting = cases.values();
+    const ask = async (): Promise<void> => {
+      for (const asked of waiting) await compare(asked);
+    };
+    await Promise.all(Array.from({ length: 8 }, ask));
+  } finally {
+    client.close();
+    await server.stop();
+  }
+  return found.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const found = await differences();
+  for (const { name, real, ours } of found)
+    process.stdout.write(
+      `${name}\n  real ${real.join('\n       ')}\n  ours ${ours.join('\n       ')}\n`,
+    );
+  const names = found.filter((difference) => !isOfCode(difference)).map(({ name }) => name);
+  writeFileSync(new URL('other-words.json', folder), `${JSON.stringify(names, null, 2)}\n`);
+  process.stdout.write(
+    `${found.length} differ, ${found.length - names.length} of them in the code\n`,
+  );
+}

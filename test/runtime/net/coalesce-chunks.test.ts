@@ -1,0 +1,24 @@
+// Bodies that come byte by byte: all of it arrives, in few pieces, whatever was read at once.
+import { expect, it } from '@jest/globals';
+import { once } from 'node:events';
+import { Readable } from 'node:stream';
+import { joinChunks } from '../../../runtime/net/coalesce-chunks.js';
+
+it.each([1, 8, 9, 499, 500, 501, 11_000])(
+  'of %d chunks at once those after the first 8 are one',
+  async (count) => {
+    const body = new Readable({ read: () => undefined });
+    joinChunks(body);
+    const pieces: Buffer[] = [];
+    body.on('data', (piece: Buffer) => pieces.push(piece));
+    const sent = Buffer.from(Array.from({ length: count }, (_, at) => at % 251));
+    for (let at = 0; at < count; at++) body.push(sent.subarray(at, at + 1));
+    const last = Buffer.from('last');
+    while (Buffer.concat(pieces).length < count) await once(body, 'data');
+    expect(pieces).toHaveLength(Math.min(count, 9));
+    body.push(last);
+    body.push(null);
+    await once(body, 'end');
+    expect(Buffer.concat(pieces)).toEqual(Buffer.concat([sent, last]));
+  },
+);

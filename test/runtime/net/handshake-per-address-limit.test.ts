@@ -1,0 +1,165 @@
+// Who may begin a TLS handshake, by what others of his address do in theirs.
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import {
+  createAuthority,
+  createClientCertificate,
+  createServerCertificate,
+} from '../../../apiserver/pki/certificates.js';
+import {
+  Greeters,
+  greetersMax,
+  greetingBytesMax,
+  networkOf,
+  patienceMs,
+  restMs,
+  usualCertificates,
+} from '../../../runtime/net/handshake-per-address-limit.js';
+import { createIntermediate } from '../../support/intermediate-authority.js';
+import { ManualClock } from '../../store/state/manual-clock.js';
+
+const here = '127.0.0.1';
+
+let server: Server;
+let clock: ManualClock;
+let greeters: Greeters;
+let rooms: number;
+let accepted: Socket[];
+let late: Socket[];
+beforeEach(async () => {
+  rooms = 0;
+  accepted = [];
+  clock = new ManualClock();
+  server = createServer();
+  late = [];
+  greeters = new Greeters(
+    server,
+    clock,
+    () => rooms++,
+    (socket) => late.push(socket),
+  );
+  server.listen(0, here);
+  await once(server, 'listening');
+});
+afterEach(() => {
+  for (const socket of accepted) socket.destroy();
+  server.close();
+});
+
+/** The server's end of a connection whose client says this. */
+async function greeter(text = 'hello'): Promise<Socket> {
+  const connection = once(server, 'connection');
+  // as: it listens on TCP
+  const client = connect((server.address() as AddressInfo).port, here);
+  client.on('error', () => undefined).resume();
+  client.write(text);
+  const [socket] = (await connection) as [Socket]; // as: the event's only argument
+  accepted.push(socket);
+  greeters.add(socket);
+  return socket;
+}
+
+async function hear(socket: Socket, bytesMin: number): Promise<void> {
+  let bytes = 0;
+  for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
+    // as: no encoding is set
+    bytes += (chunk as Buffer).length;
+    if (bytes >= bytesMin) return;
+  }
+}
+
+it('a few of one address at a time, until one is done or takes too long', async () => {
+  const first = await greeter();
+  for (let i = 1; i < greetersMax; i++) {
+    expect(greeters.hasRoom(here)).toBe(true);
+    await greeter();
+  }
+  expect(greeters.hasRoom(here)).toBe(false);
+  expect(greeters.hasRoom('192.0.2.1')).toBe(true);
+  const closed = once(first, 'close');
+  first.destroy();
+  await closed;
+  expect(rooms).toBe(1);
+  const last = await greeter();
+  expect(greeters.hasRoom(here)).toBe(false);
+  clock.advance(patienceMs);
+  expect(greeters.hasRoom(here)).toBe(true);
+  expect(last.destroyed).toBe(false);
+  expect(late).toHaveLength(greetersMax);
+});
+
+it('after one that says too much nobody, for a while; he is cut off', async () => {
+  const long = await greeter('a'.repeat(greetingBytesMax + 1));
+  await hear(long, greetingBytesMax + 1);
+  expect(greeters.hasRoom(here)).toBe(false);
+  expect(long.destroyed).toBe(true);
+  clock.advance(1_000);
+  expect(greeters.hasRoom(here)).toBe(false);
+  clock.advance(1_000);
+  expect(greeters.hasRoom(here)).toBe(true);
+});
+
+it('what one has shown counts once, however often he is stopped', async () => {
+  const slow = await greeter('a'.repeat(greetingBytesMax / 2));
+  await hear(slow, greetingBytesMax / 2);
+  clock.advance(patienceMs);
+  expect(greeters.hasRoom(here)).toBe(false);
+  clock.advance(1_000);
+  expect(greeters.hasRoom(here)).toBe(true);
+  greeters.add(slow);
+  clock.advance(patienceMs);
+  expect(greeters.hasRoom(here)).toBe(true);
+  expect(late).toEqual([slow, slow]);
+});
+
+it('the more certificates one shows, the longer the next ones wait', async () => {
+  const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
+  let above = { ...createAuthority('0', valid), commonName: '0' };
+  const served = createServerCertificate(above, '0', 'server', [here], valid);
+  let shown = '';
+  for (let count = 1; count < 3 * usualCertificates; count++) {
+    above = { ...createIntermediate(`${count}`, above, valid), commonName: `${count}` };
+    shown = above.certificate + shown;
+  }
+  const user = createClientCertificate(above, above.commonName, { commonName: 'eve' }, valid);
+  const secure = createTlsServer({
+    ...{ cert: served.certificate, key: served.key },
+    ...{ requestCert: true, rejectUnauthorized: false },
+  });
+  greeters = new Greeters(
+    secure,
+    clock,
+    () => undefined,
+    () => undefined,
+  );
+  secure.on('connection', (socket: Socket) => {
+    greeters.add(socket);
+  });
+  secure.listen(0, here);
+  await once(secure, 'listening');
+  const { port } = secure.address() as AddressInfo; // as: it listens on TCP
+  const greeted = once(secure, 'secureConnection');
+  const options = { port, host: here, rejectUnauthorized: false, key: user.key };
+  const client = connectTls({ ...options, cert: user.certificate + shown });
+  await greeted;
+  clock.advance(2 * usualCertificates * restMs - 1);
+  expect(greeters.hasRoom(here)).toBe(false);
+  clock.advance(1);
+  expect(greeters.hasRoom(here)).toBe(true);
+  client.destroy();
+  secure.close();
+});
+
+it.each([
+  ['192.0.2.1', '192.0.2.1'],
+  ['::ffff:192.0.2.1', '::ffff:192.0.2.1'],
+  ['2001:db8:1:2:3:4:5:6', '2001:db8:1:2'],
+  ['2001:db8::1', '2001:db8:0:0'],
+  ['1::4:5:6:7:8', '1:0:0:4'],
+  ['fe80::', 'fe80:0:0:0'],
+  [undefined, ''],
+])('%s is one of those of %s', (address, network) => {
+  expect(networkOf(address)).toBe(network);
+});

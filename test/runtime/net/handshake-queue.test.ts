@@ -1,0 +1,227 @@
+// Many connections that greet at once. That TLS goes on from there is what every other test of the server relies on.
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers';
+import {
+  connect as connectTls,
+  createServer as createTlsServer,
+  type Server as TlsServer,
+} from 'node:tls';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { greetersMax, patienceMs } from '../../../runtime/net/handshake-per-address-limit.js';
+import { firstWordsMax, Handshakes, lineMaxMs, perTurnMax } from '../../../runtime/net/handshake-queue.js';
+import { ManualClock } from '../../store/state/manual-clock.js';
+
+let server: Server;
+let clock: ManualClock;
+let handshakes: Handshakes;
+/** By turn of the event loop. */
+let begun: number[];
+let begins: () => void;
+let serve: (socket: Socket) => void;
+beforeEach(async () => {
+  begun = [0];
+  begins = () => undefined;
+  serve = (socket) => socket.destroy();
+  clock = new ManualClock();
+  server = createServer((socket) => {
+    begun[begun.length - 1] = (begun.at(-1) ?? 0) + 1;
+    begins();
+    serve(socket);
+  });
+  handshakes = new Handshakes(server, clock, 10_000);
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+});
+afterEach(() => {
+  server.close();
+});
+
+async function until(isSo: () => boolean): Promise<void> {
+  while (!isSo()) await new Promise(setImmediate);
+}
+async function client(): Promise<Socket> {
+  // as: it listens on TCP
+  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  socket.on('error', () => undefined).resume();
+  await once(socket, 'connect');
+  return socket;
+}
+async function greet(): Promise<Socket> {
+  const socket = await client();
+  socket.write('hello');
+  return socket;
+}
+const closed = (socket: Socket): Promise<unknown> => once(socket, 'close');
+
+it('begin in several turns of the event loop', async () => {
+  const clients = await Promise.all(Array.from({ length: 4 * perTurnMax }, client));
+  let isOver = false;
+  const count = (): void => {
+    begun.push(0);
+    if (!isOver) setImmediate(count);
+  };
+  count();
+  const all = Promise.all(clients.map(closed));
+  for (const socket of clients) socket.write('hello');
+  await all;
+  isOver = true;
+  expect(begun.reduce((sum, some) => sum + some)).toBe(clients.length);
+  expect(Math.max(...begun)).toBeLessThanOrEqual(2 * perTurnMax);
+});
+
+it('wait for connections that still come to be taken in', async () => {
+  let taken = 0;
+  const takenBefore: number[] = [];
+  server.on('connection', () => taken++);
+  begins = () => {
+    takenBefore.push(taken);
+    clock.advance(10);
+  };
+  const clients = await Promise.all(Array.from({ length: 6 * perTurnMax }, greet));
+  await Promise.all(clients.map(closed));
+  expect(takenBefore).toHaveLength(clients.length);
+  expect(Math.min(...takenBefore.slice(perTurnMax))).toBe(clients.length);
+});
+
+it('do not wait for ever for who says nothing, nor when the server closes', async () => {
+  const silent = await client();
+  const accepted = once(server, 'connection');
+  const late = await client();
+  await accepted;
+  clock.advance(10_000);
+  await Promise.all([closed(silent), closed(late)]);
+  const last = once(server, 'connection');
+  const other = await client();
+  await last;
+  handshakes.close();
+  await closed(other);
+  expect(Math.max(...begun)).toBe(0);
+});
+
+it('begin when others of their address are done', async () => {
+  let open = 0;
+  const openThen: number[] = [];
+  serve = (socket) => {
+    openThen.push(++open);
+    socket.once('close', () => open--);
+    setImmediate(() => socket.destroy());
+  };
+  const clients = await Promise.all(Array.from({ length: 5 * greetersMax }, greet));
+  await Promise.all(clients.map(closed));
+  expect(openThen).toHaveLength(clients.length);
+  expect(Math.max(...openThen)).toBeLessThanOrEqual(greetersMax);
+});
+
+it('whoever waits for others of his address may leave, and is not kept for ever', async () => {
+  let open = 0;
+  serve = () => open++;
+  const accepted: Socket[] = [];
+  server.on('connection', (socket: Socket) => accepted.push(socket));
+  const clients = await Promise.all(Array.from({ length: greetersMax + 2 }, greet));
+  await until(() => open === greetersMax && accepted.every(({ bytesRead }) => bytesRead > 0));
+  expect(handshakes.waiting).toBe(2);
+  const left = clients.find(({ localPort }) => localPort === accepted.at(-1)?.remotePort);
+  left?.resetAndDestroy();
+  await until(() => handshakes.waiting === 1);
+  clock.advance(lineMaxMs);
+  await until(() => handshakes.waiting === 0);
+  expect(open).toBe(greetersMax);
+  for (const socket of clients) socket.destroy();
+});
+
+it('do not keep all that somebody says who waits for others of his address', async () => {
+  let open = 0;
+  serve = () => open++;
+  const clients = await Promise.all(Array.from({ length: greetersMax }, greet));
+  await until(() => open === greetersMax);
+  const talkative = await client();
+  talkative.write(Buffer.alloc(firstWordsMax + 1));
+  await closed(talkative);
+  const other = await greet();
+  await until(() => handshakes.waiting === 1);
+  other.write(Buffer.alloc(firstWordsMax));
+  await closed(other);
+  const leaving = await greet();
+  await until(() => handshakes.waiting === 1);
+  leaving.end();
+  await until(() => handshakes.waiting === 0);
+  expect(open).toBe(greetersMax);
+  for (const socket of clients) socket.destroy();
+});
+
+describe('over TLS', () => {
+  let secure: TlsServer;
+  let port: number;
+  let open: number;
+  let done: number;
+  let held: (() => void)[];
+  beforeEach(async () => {
+    const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
+    const authority = createAuthority('ca', valid);
+    const served = createServerCertificate(authority, 'ca', 'server', ['127.0.0.1'], valid);
+    open = 0;
+    done = 0;
+    held = [];
+    secure = createTlsServer({ cert: served.certificate, key: served.key }, () => done++);
+    secure.on('connection', () => open++);
+    handshakes = new Handshakes(secure, clock, 10_000);
+    secure.listen(0, '127.0.0.1');
+    await once(secure, 'listening');
+    ({ port } = secure.address() as AddressInfo); // as: it listens on TCP
+  });
+  afterEach(() => {
+    secure.close();
+  });
+
+  /** What he says after his greeting is held. */
+  function slow(): Socket {
+    const socket = connect(port, '127.0.0.1');
+    let hasGreeted = false;
+    const write = (bytes: Buffer, _: string, written: () => void): void => {
+      if (hasGreeted) held.push(() => socket.write(bytes));
+      else socket.write(bytes);
+      hasGreeted = true;
+      written();
+    };
+    const between = new Duplex({ read: () => undefined, write });
+    socket.on('data', (bytes) => between.push(bytes));
+    connectTls({ socket: between, rejectUnauthorized: false });
+    return socket;
+  }
+
+  it('who takes long makes room for who waits, and goes on after him', async () => {
+    const clients = Array.from({ length: greetersMax }, slow);
+    await until(() => held.length >= greetersMax);
+    clients.push(connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false }));
+    await until(() => handshakes.waiting === 1);
+    clock.advance(patienceMs);
+    await until(() => done === 1);
+    for (const write of held) write();
+    await until(() => done === 1 + greetersMax);
+    for (const socket of clients) socket.destroy();
+  });
+
+  it('who takes long does not wait until all have begun that came after him', async () => {
+    const clients = Array.from({ length: greetersMax }, slow);
+    await until(() => held.length >= greetersMax);
+    const others = 20 * greetersMax;
+    for (let count = 0; count < others; count++) {
+      const silent = connect(port, '127.0.0.1');
+      silent.write(Buffer.of(0x16, 3, 1));
+      clients.push(silent);
+    }
+    await until(() => handshakes.waiting === others);
+    clock.advance(patienceMs);
+    await until(() => open > greetersMax);
+    for (const write of held) write();
+    while (done < greetersMax) {
+      clock.advance(patienceMs);
+      for (let turns = 0; turns < 4; turns++) await new Promise(setImmediate);
+    }
+    expect(open).toBeLessThan(others / 2);
+    for (const socket of clients) socket.destroy();
+  });
+});

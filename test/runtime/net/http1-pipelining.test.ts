@@ -1,0 +1,223 @@
+// What node's HTTP/1 server leaves undone: see runtime/net/http1-pipelining.ts.
+import { once } from 'node:events';
+import { createServer, type RequestListener, type ServerOptions } from 'node:http';
+import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
+import { connect, createServer as createListener, type AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { AllKept } from '../../../runtime/net/pipelining-buffer.js';
+import { givenServer, withPipelining } from '../../../runtime/net/http1-pipelining.js';
+
+let server = withPipelining(createServer());
+beforeEach(async () => {
+  server = withPipelining(createServer());
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+});
+afterEach(() => {
+  server.closeAllConnections();
+  server.close();
+});
+
+/** Sends `count` chunks of a byte each, and another request behind them; what the server says. */
+async function send(count: number): Promise<string> {
+  const { port } = server.address() as AddressInfo; // as: it listens on TCP
+  const socket = connect(port, '127.0.0.1');
+  socket.write('POST /first HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n');
+  const chunks = '0123456789'.replace(/./g, '1\r\n$&\r\n');
+  for (let i = 0; i < count; i += 10) socket.write(chunks);
+  socket.write('0\r\n\r\nGET /second HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+  return text(socket);
+}
+
+it('chunks of a byte that arrive together are one', async () => {
+  let pieces = 0;
+  let body = '';
+  server.on('request', (request, response) => {
+    request.on('data', (bytes: Buffer) => {
+      pieces++;
+      body += bytes.toString();
+    });
+    request.once('end', () => response.end(request.url));
+  });
+  const answers = await send(100_000);
+  expect(answers).toMatch(/\/first[^]*\/second/);
+  expect(body).toBe('0123456789'.repeat(10_000));
+  expect(pieces).toBeLessThan(1_000);
+});
+
+it('a body that nobody reads is dropped, and the connection goes on', async () => {
+  server.on('request', (request, response) => response.end(request.url));
+  expect(await send(100_000)).toMatch(/\/first[^]*\/second/);
+});
+
+async function overTls(
+  listener: RequestListener,
+  options: ServerOptions = {},
+  kept?: AllKept,
+): Promise<[TlsServer, TLSSocket]> {
+  const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
+  const authority = createAuthority('test', valid);
+  const { certificate: cert, key } = createServerCertificate(
+    authority,
+    'test',
+    'server',
+    ['127.0.0.1'],
+    valid,
+  );
+  const encrypted = withPipelining(createTlsServer({ ...options, cert, key }, listener), kept);
+  encrypted.listen(0, '127.0.0.1');
+  await once(encrypted, 'listening');
+  const { port } = encrypted.address() as AddressInfo; // as: it listens on TCP
+  return [encrypted, connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false })];
+}
+
+it('small records of TLS that arrive together are one', async () => {
+  const size = 2_000_000;
+  let pieces = 0;
+  const countPieces: RequestListener = (request, response) => {
+    request.on('data', () => pieces++);
+    request.once('end', () => response.end());
+  };
+  const [encrypted, socket] = await overTls(countPieces);
+  socket.setMaxSendFragment(512);
+  socket.write(
+    `POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: ${size}\r\n\r\n`,
+  );
+  socket.write(Buffer.alloc(size));
+  expect(await text(socket)).toContain('200 OK');
+  expect(pieces).toBeLessThan(size / 512 / 4);
+  encrypted.close();
+});
+
+it.each([
+  ['HTTP/1.1', 'HTTP/'],
+  // Node takes it for a request, too.
+  ['RTSP/1.1', '\r\n\r\n'],
+])('of a thousand requests over TLS a few are begun at once (%s)', async (version, inBody) => {
+  let owed = 0;
+  let most = 0;
+  const [encrypted, socket] = await overTls((request, response) => {
+    most = Math.max(most, ++owed);
+    const body = text(request);
+    setImmediate(() => {
+      owed--;
+      void body.then(({ length }) => response.end(`${request.url}:${length},`));
+    });
+  });
+  const body = inBody.repeat(20_000);
+  const urls = Array.from({ length: 1_000 }, (_, at) => `/${at}`);
+  const heads = urls.map((url) => `GET ${url} ${version}\r\nHost: a\r\n`);
+  socket.write(`POST /first HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+  socket.write(`${heads.join('\r\n')}Connection: close\r\n\r\n`);
+  const answers = (await text(socket)).match(/\/\w+:\d+(?=,)/g);
+  expect(answers).toEqual([`/first:${body.length}`, ...urls.map((url) => `${url}:0`)]);
+  expect(most).toBeLessThan(20);
+  encrypted.close();
+});
+
+it.each([
+  [1_000, 1],
+  [40, 30_000],
+])('%d requests that wait behind a long one are not taken for slow ones', async (length, size) => {
+  const urls = Array.from({ length }, (_, at) => `/${at}`);
+  const body = 'x'.repeat(size);
+  let begun = 0;
+  let answerFirst = (): void => undefined;
+  const [encrypted, socket] = await overTls(
+    (request, response) => {
+      begun++;
+      if (request.url === '/0') answerFirst = () => response.end('/0,');
+      else request.resume().once('end', () => response.end(`${request.url},`));
+    },
+    { headersTimeout: 500, requestTimeout: 500, connectionsCheckingInterval: 50 },
+  );
+  const answers = text(socket);
+  const heads = urls.map((url) => `POST ${url} HTTP/1.1\r\nHost: a\r\nContent-Length: ${size}\r\n`);
+  socket.write(`${heads.join(`\r\n${body}`)}Connection: close\r\n\r\n${body}`);
+  while (begun < 9) await new Promise(setImmediate);
+  // One who is slow, and began later, is cut off by then.
+  const { port } = encrypted.address() as AddressInfo; // as: it listens on TCP
+  const slow = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
+  slow.write('GET / HTTP/1.1\r\n');
+  expect(await text(slow)).toContain('408');
+  answerFirst();
+  expect((await answers).match(/\/\d+(?=,)/g)).toEqual(urls);
+  encrypted.close();
+});
+
+it('a body comes in its order on a connection that is read anew', async () => {
+  const [encrypted, socket] = await overTls((request, response) => {
+    void text(request).then((body) => response.end(body));
+  });
+  encrypted.on('upgrade', (_request, connection: TLSSocket, early: Buffer) => {
+    const head = `POST / HTTP/1.1\r\nConnection: close\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n`;
+    connection.unshift(Buffer.concat([Buffer.from(head), early]));
+    encrypted.emit('secureConnection', connection);
+    socket.write(body);
+  });
+  const body = Array.from({ length: 5_000 }, (_, at) => `${at}\r\n\r\nHTTP/1.1`).join('');
+  socket.write('POST / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: other\r\n\r\n');
+  expect(await text(socket)).toContain(body);
+  encrypted.close();
+});
+
+it('who takes too long for a head is cut off, also by a server that does not listen itself', async () => {
+  const given = givenServer((_, response) => response.end(), 50);
+  const listener = createListener((socket) => given.emit('connection', socket));
+  listener.listen(0, '127.0.0.1');
+  await once(listener, 'listening');
+  const socket = connect((listener.address() as AddressInfo).port, '127.0.0.1'); // as: it listens on TCP
+  socket.write('GET / HTTP/1.1\r\n');
+  expect(await text(socket)).toContain('408');
+  given.close();
+  listener.close();
+});
+
+it('"100 Continue" comes when its answer has its turn', async () => {
+  server.on('request', (request, response) => {
+    request.resume().once('end', () => {
+      // The first answer comes last.
+      if (request.url === '/first') setImmediate(() => response.end('first'));
+      else response.end(Buffer.from('second'));
+    });
+  });
+  const { port } = server.address() as AddressInfo; // as: it listens on TCP
+  const socket = connect(port, '127.0.0.1');
+  const second =
+    'POST /second HTTP/1.1\r\nHost: a\r\nConnection: close\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx';
+  socket.write(`GET /first HTTP/1.1\r\nHost: a\r\n\r\n${second}`);
+  const answers = await text(socket);
+  expect(answers).toMatch(/200 OK[^]*first.*100 Continue\r\n\r\n.*200 OK[^]*second/);
+  expect(answers.match(/second/g)).toHaveLength(1);
+});
+
+it('of connections that keep too much together the one that has done so for longest is cut off', async () => {
+  const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
+  const answers: (() => void)[] = [];
+  let onAsked = (): void => undefined;
+  const hold: RequestListener = (_, response) => {
+    answers.push(() => response.end());
+    onAsked();
+  };
+  const [encrypted, first] = await overTls(hold, {}, new AllKept(150 * request.length));
+  const { port } = encrypted.address() as AddressInfo; // as: it listens on TCP
+  const asked = new Promise<void>((resolve) => (onAsked = resolve));
+  first.write(request.repeat(100));
+  await asked;
+  const second = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
+  const firstIsGone = once(first.resume(), 'close');
+  second.write(request.repeat(100));
+  await firstIsGone;
+  onAsked = () => answers.at(-1)?.();
+  for (const answer of answers) answer();
+  let seen = '';
+  for await (const chunk of second) {
+    seen += String(chunk);
+    if (seen.split('200 OK').length > 100) break;
+  }
+  encrypted.close();
+});

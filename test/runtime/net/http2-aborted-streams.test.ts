@@ -1,0 +1,56 @@
+// Clients of HTTP/2 that ask for something and take it back in the same breath.
+import { connect } from 'node:net';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { runApi, type RunningApi } from '../../store/etcd-server/running-api.js';
+
+const frameTypes = { headers: 1, reset: 3, settings: 4, ping: 6 } as const;
+
+function frame(type: keyof typeof frameTypes, flags: number, stream: number, body = ''): Buffer {
+  const head = Buffer.alloc(9);
+  head.writeUIntBE(body.length, 0, 3);
+  head.writeUInt8(frameTypes[type], 3);
+  head.writeUInt8(flags, 4);
+  head.writeUInt32BE(stream, 5);
+  return Buffer.concat([head, Buffer.from(body, 'latin1')]);
+}
+
+const text = (value: string): string => String.fromCharCode(value.length) + value;
+/** POST over http (RFC 7541, appendix A, has the numbers of the names). */
+const post = (path: string): string => `\x83\x86\x01${text('a')}\x04${text(path)}`;
+const asGrpc = `\x0f\x10${text('application/grpc')}`;
+const expectContinue = `\x0f\x14${text('100-continue')}`;
+
+let running: RunningApi;
+beforeAll(async () => {
+  running = await runApi();
+});
+afterAll(() => running.close());
+
+it.each([
+  ['an unknown method of gRPC', () => running.url, post('/none') + asGrpc],
+  ['a page, with Expect', () => running.url, post('/metrics') + expectContinue],
+  [
+    'a page of the port for metrics',
+    () => running.api.metricsUrls[0]!,
+    post('/metrics') + expectContinue,
+  ],
+])('who leaves before the answer does no harm: %s', async (_, url, headers) => {
+  const socket = connect(Number(new URL(url()).port), '127.0.0.1');
+  const endOfHeaders = 4;
+  const acknowledged = 1;
+  socket.write(
+    Buffer.concat([
+      Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
+      ...[frame('settings', 0, 0), frame('settings', acknowledged, 0)],
+      ...[frame('headers', endOfHeaders, 1, headers), frame('reset', 0, 1, '\0\0\0\x08')],
+      frame('ping', 0, 0, 'as usual'),
+    ]),
+  );
+  let said = '';
+  for await (const bytes of socket) {
+    said += String(bytes);
+    if (said.includes('as usual')) break;
+  }
+  expect(said).toContain('as usual');
+  expect((await fetch(`${url()}/health`)).status).toBe(200);
+});

@@ -1,0 +1,244 @@
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { request as httpRequest, createServer } from 'node:http';
+import { Agent, request as httpsRequest } from 'node:https';
+import { connect as connectTcp, createServer as createNetServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers';
+import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import {
+  createAuthority,
+  createClientCertificate,
+  createServerCertificate,
+} from '../../../apiserver/pki/certificates.js';
+import { perTurnMax } from '../../../runtime/net/handshake-queue.js';
+import {
+  listenTo,
+  type Listening,
+  type ListenerTls,
+  type ListenParts,
+} from '../../../runtime/net/listen.js';
+import { freePorts } from '../../support/free-ports.js';
+import { createIntermediate } from '../../support/intermediate-authority.js';
+import { asksWhenSilent } from '../../support/system-connections.js';
+
+const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
+const authority = createAuthority('ca', valid);
+const ca = authority.certificate;
+const served = createServerCertificate(
+  authority,
+  'ca',
+  'server',
+  ['127.0.0.1', 'localhost'],
+  valid,
+);
+const tls: ListenerTls = {
+  cert: Buffer.from(served.certificate),
+  key: Buffer.from(served.key),
+  clientCertAuth: false,
+};
+
+let folder = '';
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'frontdesk-listen-'));
+});
+afterAll(() => rm(folder, { recursive: true, force: true }));
+
+let listening: Listening | undefined;
+afterEach(async () => {
+  const stopped = listening?.stop();
+  listening?.destroy();
+  await stopped;
+});
+
+const http = createServer((_, response) => response.end('served'));
+
+async function listen(
+  urls: string[],
+  parts: Partial<ListenParts> = {},
+): Promise<readonly string[]> {
+  const serve: ListenParts['serve'] = (socket) => http.emit('connection', socket);
+  listening = await listenTo(urls, { tls, protocols: ['http/1.1'], serve, ...parts });
+  return listening.urls;
+}
+
+/** The body, or the error's code. */
+function get(url: string, options: ConnectionOptions = {}): Promise<string> {
+  const [, socketPath] = /^unixs?:\/\/(.*)$/.exec(url) ?? [];
+  const ask = /^(https|unixs):/.test(url) ? httpsRequest : httpRequest;
+  const where = socketPath === undefined ? {} : { socketPath };
+  const target =
+    socketPath === undefined ? url : `${ask === httpsRequest ? 'https' : 'http'}://localhost`;
+  return new Promise((resolve) => {
+    const request = ask(target, { ca, agent: false, ...where, ...options }, (response) => {
+      response.once('data', (chunk: Buffer) => {
+        resolve(chunk.toString());
+      });
+    });
+    request.once('error', (error: NodeJS.ErrnoException) => {
+      resolve(error.code ?? error.message);
+    });
+    request.end();
+  });
+}
+
+describe('listening', () => {
+  it('serves one address plain and with TLS when both are asked for', async () => {
+    const [port = 0] = await freePorts(1);
+    const urls = await listen([`http://127.0.0.1:${port}`, `https://127.0.0.1:${port}`]);
+    expect(await Promise.all(urls.map((url) => get(url)))).toEqual(['served', 'served']);
+  });
+
+  it('serves socket files, over what a killed process left there', async () => {
+    const [plain, secure] = [join(folder, 'a:1'), join(folder, 'b:1')];
+    const killed = createNetServer();
+    await new Promise<void>((resolve) => killed.listen(plain, resolve));
+    const urls = await listen([`unix://${plain}`, `unixs://${secure}`]);
+    expect(await Promise.all(urls.map((url) => get(url)))).toEqual(['served', 'served']);
+    await listening?.stop();
+    expect([plain, secure].map((path) => existsSync(path))).toEqual([false, false]);
+    killed.close();
+  });
+
+  it('refuses what it cannot listen on, and leaves nothing open then', async () => {
+    const [port = 0] = await freePorts(1);
+    const free = `http://127.0.0.1:${port}`;
+    await expect(listen([free, `unix:///${'x'.repeat(107)}`])).rejects.toThrow('107 bytes');
+    await expect(listen([free, 'ftp://127.0.0.1:1'])).rejects.toThrow('not a URL to listen on');
+    await expect(listen([free, `${free}/path`])).rejects.toThrow('no path');
+    const withoutTls = listenTo([free, 'https://127.0.0.1:0'], {
+      protocols: [],
+      serve: () => undefined,
+    });
+    await expect(withoutTls).rejects.toThrow('needs a certificate');
+    expect(await listen([free])).toEqual([free]);
+  });
+
+  it('speaks the versions and ciphers it is told to', async () => {
+    const [url = ''] = await listen(['https://127.0.0.1:0'], {
+      tls: { ...tls, maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES256-GCM-SHA384' },
+    });
+    expect(await get(url)).toBe('served');
+    expect(await get(url, { minVersion: 'TLSv1.3' })).not.toBe('served');
+    expect(await get(url, { ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' })).not.toBe('served');
+  });
+
+  it('turns away a certificate that is not welcome, and says whom and why', async () => {
+    const certificateOf = (commonName: string): ConnectionOptions => {
+      const made = createClientCertificate(authority, 'ca', { commonName }, valid);
+      return { cert: made.certificate, key: made.key };
+    };
+    const rejected: string[] = [];
+    const [url = ''] = await listen(['https://127.0.0.1:0'], {
+      tls: {
+        ...tls,
+        trustedCa: Buffer.from(ca),
+        clientCertAuth: true,
+        refusal: ({ subject }) => (subject === 'CN=friend' ? undefined : `${subject} is no friend`),
+      },
+      rejected: (from, why) => rejected.push(`${from.replace(/\d+$/, 'port')}: ${why}`),
+    });
+    expect(await get(url, certificateOf('friend'))).toBe('served');
+    expect(await get(url, certificateOf('stranger'))).not.toBe('served');
+    expect(rejected).toEqual(['127.0.0.1:port: CN=stranger is no friend']);
+  });
+
+  it('is shown the authorities in between each time', async () => {
+    const team = createIntermediate('team', { ...authority, commonName: 'ca' }, valid);
+    const user = createClientCertificate(team, 'team', { commonName: 'eve' }, valid);
+    const [url = ''] = await listen(['https://127.0.0.1:0'], {
+      tls: {
+        ...{ ...tls, trustedCa: Buffer.from(ca), clientCertAuth: true },
+        refusal: ({ issuerCertificate }) => (issuerCertificate ? undefined : 'who knows him?'),
+      },
+    });
+    // It remembers sessions.
+    const agent = new Agent();
+    const shown = { cert: user.certificate + team.certificate, key: user.key, agent };
+    for (let times = 0; times < 3; times++) expect(await get(url, shown)).toBe('served');
+  });
+});
+
+it('takes a long first request that comes together with the end of the greeting', async () => {
+  const team = createIntermediate('team', { ...authority, commonName: 'ca' }, valid);
+  const user = createClientCertificate(team, 'team', { commonName: 'eve' }, valid);
+  const trusting = { ...tls, trustedCa: Buffer.from(ca), clientCertAuth: true };
+  const [url = ''] = await listen(['https://127.0.0.1:0'], { tls: trusting });
+  const body = 'x'.repeat(60_000);
+  const late = createNetServer((client) => {
+    const server = connectTcp(Number(new URL(url).port), '127.0.0.1');
+    server.pipe(client);
+    client.once('data', (hello) => {
+      server.write(hello);
+      const rest: Buffer[] = [];
+      client.on('data', (bytes) => {
+        rest.push(bytes);
+        const all = Buffer.concat(rest);
+        if (all.length > body.length) server.write(all);
+      });
+    });
+  });
+  await new Promise<void>((resolve) => late.listen(0, '127.0.0.1', resolve));
+  const { port } = late.address() as AddressInfo; // as: it listens on TCP
+  // Longer than what Node reads first.
+  const cert = user.certificate + (team.certificate + ca).repeat(2);
+  const answer = await new Promise((resolve) => {
+    const options = { ca, cert, key: user.key, agent: false, method: 'POST' };
+    httpsRequest(`https://127.0.0.1:${port}`, options, resolve).on('error', resolve).end(body);
+  });
+  expect(answer).toMatchObject({ statusCode: 200 });
+  late.close();
+});
+
+it('has the system ask silent clients whether they are there', async () => {
+  const [url = ''] = await listen(['http://127.0.0.1:0'], { serve: (socket) => socket.write('a') });
+  const port = Number(new URL(url).port);
+  const client = connectTcp(port, '127.0.0.1');
+  await once(client, 'data');
+  expect(await asksWhenSilent(port, client.localPort)).toBe(true);
+  client.destroy();
+});
+
+it('cuts off who does not end his handshake', async () => {
+  const [url = ''] = await listen(['https://127.0.0.1:0'], { tls, handshakeMs: 1 });
+  const socket = connectTcp(Number(new URL(url).port), '127.0.0.1');
+  socket.write(Buffer.of(0x16, 3, 1));
+  await once(socket.resume(), 'close');
+});
+
+it('of many handshakes some begin in a turn of the event loop', async () => {
+  let taken = 0;
+  const [url = ''] = await listen(['https://127.0.0.1:0'], { opened: () => taken++ });
+  const hello = await new Promise<Buffer>((resolve) => {
+    const write = (bytes: Buffer): void => {
+      resolve(bytes);
+    };
+    connectTls({ socket: new Duplex({ read: () => undefined, write }) }).on(
+      'error',
+      () => undefined,
+    );
+  });
+  const clients = Array.from({ length: 100 }, () =>
+    connectTcp(Number(new URL(url).port), '127.0.0.1'),
+  );
+  // Node takes in one a turn.
+  while (taken < clients.length) await new Promise(setImmediate);
+  const answered = [0];
+  const count = (): void => {
+    answered.push(0);
+    if (answered.reduce((sum, some) => sum + some) < clients.length) setImmediate(count);
+  };
+  count();
+  const all = clients.map(async (client) => {
+    client.write(hello);
+    await once(client, 'data');
+    answered[answered.length - 1] = (answered.at(-1) ?? 0) + 1;
+    client.destroy();
+  });
+  await Promise.all(all);
+  expect(Math.max(...answered)).toBeLessThanOrEqual(2 * perTurnMax);
+});

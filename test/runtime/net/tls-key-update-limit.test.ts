@@ -1,0 +1,33 @@
+// Node's clients cannot ask for new keys: the event that each of them causes stands for it.
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { connect, createServer, type TLSSocket } from 'node:tls';
+import { expect, it } from '@jest/globals';
+import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
+import { limitKeyChanges } from '../../../runtime/net/tls-key-update-limit.js';
+
+it('who changes the keys without end is cut off, and nobody else', async () => {
+  const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
+  const authority = createAuthority('test', valid);
+  const made = createServerCertificate(authority, 'test', 'server', ['127.0.0.1'], valid);
+  const server = createServer({ cert: made.certificate, key: made.key });
+  limitKeyChanges(server);
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo; // as: it listens on TCP
+  const join = async () => {
+    const client = connect({ port, host: '127.0.0.1', rejectUnauthorized: false });
+    const [socket] = (await once(server, 'secureConnection')) as [TLSSocket]; // as: the event's
+    return { client: client.resume(), socket };
+  };
+  const [other, greedy] = [await join(), await join()];
+  const changeKeys = (socket: TLSSocket, times: number): void => {
+    for (let i = 0; i < times; i++) server.emit('keylog', Buffer.alloc(0), socket);
+  };
+  changeKeys(other.socket, 100);
+  changeKeys(greedy.socket, 500);
+  await once(greedy.client, 'close');
+  expect(other.socket.destroyed).toBe(false);
+  other.client.destroy();
+  server.close();
+});

@@ -1,0 +1,70 @@
+// Trust in intermediate CAs between the etcd client and the etcd server.
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { connectivityState } from '@grpc/grpc-js';
+import { createServer } from 'node:http2';
+import { systemClock } from '../../../runtime/clock.js';
+import { Endpoint } from '../../../store/etcd-client/endpoint.js';
+import { listenTo } from '../../../runtime/net/listen.js';
+import { clientOf, root, serverOf, sibling, team } from '../../support/ca-hierarchy.js';
+
+const cleanups = [];
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0)) await cleanup();
+});
+
+const bytes = (pem) => Buffer.from(pem);
+
+async function listen(server, trustedCa) {
+  const http2 = createServer();
+  const listening = await listenTo(['https://127.0.0.1:0'], {
+    tls: {
+      cert: bytes(server.chain),
+      key: bytes(server.key),
+      trustedCa: bytes(trustedCa),
+      clientCertAuth: true,
+    },
+    protocols: ['h2'],
+    serve: (socket) => http2.emit('connection', socket),
+  });
+  cleanups.push(() => {
+    listening.destroy();
+    return listening.stop();
+  });
+  return listening.urls[0];
+}
+
+async function connects(url, ca, cert, key) {
+  const tls = { ca: bytes(ca), cert: bytes(cert), key: bytes(key) };
+  const endpoint = new Endpoint(url, tls, systemClock);
+  await endpoint.settled();
+  const state = endpoint.client.getChannel().getConnectivityState(false);
+  endpoint.close();
+  return state === connectivityState.READY;
+}
+
+describe('a listener that trusts an intermediate CA', () => {
+  it.each([
+    ['that CA', team, true],
+    ['a sibling CA', sibling, false],
+    ['the root CA', root, false],
+  ])('judges a client of %s, with and without its chain', async (_name, ca, isAccepted) => {
+    const url = await listen(serverOf(root), team.certificate);
+    const { cert, chain, key } = clientOf(ca);
+    expect(await connects(url, root.certificate, cert, key)).toBe(isAccepted);
+    expect(await connects(url, root.certificate, chain, key)).toBe(isAccepted);
+  });
+});
+
+describe('an etcd client that trusts an intermediate CA', () => {
+  it.each([
+    ['that CA', serverOf(team), true],
+    ['a sibling CA', serverOf(sibling), false],
+    ['the root CA', serverOf(root), false],
+    ['that CA for another IP address', serverOf(team, ['127.0.0.2']), false],
+    ['that CA for the placeholder SNI name', serverOf(team, ['etcd.invalid']), false],
+  ])('judges a server certificate of %s', async (_name, server, isAccepted) => {
+    const url = await listen(server, root.certificate);
+    const { cert, key } = clientOf(root);
+    expect(await connects(url, team.certificate, cert, key)).toBe(isAccepted);
+  });
+});

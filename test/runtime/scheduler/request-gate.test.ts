@@ -1,0 +1,58 @@
+import { expect, it } from '@jest/globals';
+import { perTurnMax, Turnstile } from '../../../runtime/scheduler/request-gate.js';
+
+it('a thousand requests at once begin in many turns of the event loop, in their order', async () => {
+  const turnstile = new Turnstile();
+  const connection = {};
+  const begun: number[] = [];
+  for (let i = 0; i < 1000; i++) turnstile.enter(connection, 0, () => begun.push(i));
+  const perTurn = [begun.length];
+  while (begun.length < 1000) {
+    const before = begun.length;
+    await new Promise(setImmediate);
+    perTurn.push(begun.length - before);
+  }
+  expect(Math.max(...perTurn)).toBe(perTurnMax);
+  expect(begun).toEqual(Array.from({ length: 1000 }, (_, i) => i));
+});
+
+it('who sends one request does not wait for the thousand of another', async () => {
+  const turnstile = new Turnstile();
+  const greedy = {};
+  let begun = 0;
+  for (let i = 0; i < 1000; i++) turnstile.enter(greedy, 0, () => begun++);
+  const before = await new Promise<number>((resolve) => {
+    turnstile.enter({}, 0, () => {
+      resolve(begun);
+    });
+  });
+  expect(before).toBeLessThanOrEqual(perTurnMax + 1);
+});
+
+it('who sends a short request does not wait for the long ones of a thousand others', async () => {
+  const turnstile = new Turnstile();
+  let begun = 0;
+  for (let i = 0; i < 1000; i++) turnstile.enter({}, 50_000, () => begun++);
+  const connection = {};
+  const order: string[] = [];
+  const enter = (name: string, bytes: number) =>
+    new Promise<void>((resolve) => {
+      turnstile.enter(connection, bytes, () => {
+        order.push(name);
+        resolve();
+      });
+    });
+  const [short, ...others] = [enter('short', 100), enter('long', 50_000), enter('last', 100)];
+  await short;
+  expect(begun).toBeLessThan(10);
+  await Promise.all(others);
+  expect(begun).toBe(1000);
+  expect(order).toEqual(['short', 'long', 'last']);
+});
+
+it('of requests with long heads fewer begin in a turn', () => {
+  const turnstile = new Turnstile();
+  let begun = 0;
+  for (let i = 0; i < 1000; i++) turnstile.enter({}, 50_000, () => begun++);
+  expect(begun).toBe(3);
+});

@@ -1,0 +1,24 @@
+// Work that takes long, with a rest after each piece.
+import { expect, it } from '@jest/globals';
+import { RestingLine } from '../../../runtime/scheduler/throttled-queue.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
+
+it('who has one piece of work does not wait for all those of another', async () => {
+  const clock = new SteppedClock(0);
+  const line = new RestingLine(clock);
+  const done: string[] = [];
+  const work = (owner: string, name: string) =>
+    line.run(owner, () => {
+      done.push(name);
+      clock.advance(10);
+    });
+  const all = ['a1', 'a2', 'a3'].map((name) => work('a', name));
+  all.push(work('b', 'b1'));
+  const whole = Promise.all(all);
+  for (let turns = 0; turns < 100 && done.length < all.length; turns++) {
+    await new Promise(setImmediate);
+    clock.advance(40);
+  }
+  await whole;
+  expect(done).toEqual(['a1', 'a2', 'b1', 'a3']);
+});

@@ -1,0 +1,38 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { expect, it } from '@jest/globals';
+import { Slices } from '../../../runtime/scheduler/work-budget.js';
+
+it('who has little to do is not kept waiting by who has much', async () => {
+  const slices = new Slices();
+  const done: string[] = [];
+  const work = async (name: string, steps: number): Promise<void> => {
+    for (let step = 0; step < steps; step++) while (!slices.take()) await slices.next();
+    done.push(name);
+  };
+  const much = work('much', 100_000);
+  await turn();
+  await Promise.all([much, work('little', 10), work('some', 2_000)]);
+  expect(done).toEqual(['little', 'some', 'much']);
+});
+
+it('a turn has room for so much, however many want some', async () => {
+  const slices = new Slices();
+  let inTurn = 0;
+  let most = 0;
+  let left = 20;
+  const work = async (): Promise<void> => {
+    for (let step = 0; step < 300; step++) {
+      await slices.step(10_000);
+      inTurn += 10_000;
+    }
+    left -= 1;
+  };
+  const all = Promise.all(Array.from({ length: left }, work));
+  while (left > 0) {
+    await turn();
+    most = Math.max(most, inTurn);
+    inTurn = 0;
+  }
+  await all;
+  expect(most).toBeLessThan(2.5 * 2 ** 20);
+});

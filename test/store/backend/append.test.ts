@@ -1,0 +1,72 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
+import {
+  memoryTables,
+  type Tables,
+  type TableWrite,
+} from '../../../store/backend/backend.js';
+
+let folder: string;
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'frontdesk-append-'));
+});
+afterEach(() => rm(folder, { recursive: true }));
+
+const rowOf = (id: number, value: string): TableWrite => ({
+  table: 'key',
+  key: Buffer.from(String(id).padStart(8, '0')),
+  value: Buffer.from(value),
+});
+
+const textsOf = (tables: Tables): string[] =>
+  [...tables.scan('key')].map(({ key, value }) => `${String(key)}=${String(value)}`);
+
+describe('rows in ascending order', () => {
+  it('fill their pages', async () => {
+    const tables = await openLmdbTables(folder);
+    const value = 'v'.repeat(1_100);
+    for (let from = 0; from < 3_000; from += 300)
+      await tables.commit(Array.from({ length: 300 }, (_, index) => rowOf(from + index, value)));
+    // Three to a page, where inserts leave two.
+    expect(tables.bytesInUse() / 3_000).toBeLessThan(1_500);
+    await tables.close();
+  });
+});
+
+describe('rows in any order', () => {
+  it('are all there', async () => {
+    const ids = fc.array(fc.array(fc.nat(50), { maxLength: 10 }), { maxLength: 10 });
+    await fc.assert(
+      fc.asyncProperty(ids, async (commits) => {
+        const [tables, twin] = [await openLmdbTables(folder), memoryTables()];
+        await tables.commit([...tables.scan('key')].map(({ key }) => ({ table: 'key', key })));
+        for (const [number, each] of commits.entries()) {
+          // Some are removed again: also what was the last.
+          const writes = each.map((id, index) => {
+            const { value, ...row } = rowOf(id, `${number}.${index}`);
+            return id % 5 === 0 || !value ? row : { ...row, value };
+          });
+          await tables.commit(writes);
+          await twin.commit(writes);
+        }
+        expect(textsOf(tables)).toEqual(textsOf(twin));
+        await tables.close();
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it('are not lost when somebody else has written a later one', async () => {
+    const [tables, other] = [await openLmdbTables(folder), await openLmdbTables(folder)];
+    await tables.commit([rowOf(1, 'ours')]);
+    await other.commit([rowOf(9, 'theirs')]);
+    await tables.commit([rowOf(2, 'ours'), rowOf(3, 'ours')]);
+    expect(textsOf(tables)).toEqual([1, 2, 3, 9].map((id) => expect.stringContaining(`${id}=`)));
+    await other.close();
+    await tables.close();
+  });
+});

@@ -1,0 +1,42 @@
+// A disk without room, which is a limit on the length of files here: a commit that fails is told to who asked for it, and to
+// nobody else. (A promise that nobody hears ends a process.)
+import { execFile } from 'node:child_process';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, expect, it } from '@jest/globals';
+
+const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-full-'));
+afterAll(() => {
+  fs.rmSync(folder, { recursive: true, force: true });
+});
+
+/** In units of 512 bytes. */
+const fileBlocksMax = (2 * 2 ** 20) / 512;
+
+const script = `
+  const [, module, folder] = process.argv;
+  process.on('unhandledRejection', (error) => console.log('nobody heard of', error));
+  const { openLmdbTables } = await import(module);
+  const tables = await openLmdbTables(folder);
+  const row = (i) => ({ table: 'key', key: Buffer.from([i]), value: Buffer.alloc(500_000) });
+  let count = 0;
+  try {
+    for (; count < 50; count++) await tables.commit([row(count)]);
+  } catch (error) {
+    console.log(count > 0, error.message);
+  }
+  for (let turn = 0; turn < 1000; turn++) await new Promise(setImmediate);
+  process.exit();
+`;
+
+it('is told to who commits, and to nobody else', async () => {
+  const module = new URL('../../../store/backend/lmdb-backend.js', import.meta.url).href;
+  const shell = `ulimit -f ${fileBlocksMax}; exec "$0" --input-type=module -e "$1" "$2" "$3"`;
+  const { stdout } = await promisify(execFile)('sh', [
+    ...['-c', shell, process.execPath],
+    ...[script, module, join(folder, 'tables')],
+  ]);
+  expect(stdout).toMatch(/^true .*\n$/);
+});

@@ -1,0 +1,123 @@
+// Who gets a vote, and what a message of another term does (Raft §5.1, §5.2, §5.4.1; dissertation §9.6), on a single core.
+
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
+import { Member, MemoryDisk, usualSettings } from './member.js';
+import type { MessageBody } from '../../../../store/consensus/raft/core.js';
+import type { Entry, Membership, Message } from '../../../../store/consensus/raft/message.js';
+
+const membership: Membership = { voters: [1n, 2n, 3n], learners: [] };
+const unknown = { commit: 0, commitTerm: 0 };
+const ownTerm = 5;
+
+let member: Member;
+
+/** Gives what member 1 sends upon it, saves included. */
+function receive(from: bigint, term: number, body: MessageBody): Message[] {
+  member.receive({ message: { from, to: 1n, term, ...body } });
+  const leaving = member.collect();
+  while (member.unsaved.length > 0) leaving.push(...member.finishSave(), ...member.collect());
+  return leaving.map(({ message }) => message);
+}
+
+function ask(type: 'vote' | 'pre-vote', known = unknown): MessageBody {
+  return { type, lastTerm: 4, lastIndex: 3, transfer: false, ...known };
+}
+
+/** Member 1 is in term 5 and hears nobody; its log is 1/1, 4/2, 4/3. */
+function start(entries: readonly Entry[], members = membership): void {
+  const disk = new MemoryDisk(members);
+  disk.write({ entries, hardState: { term: ownTerm, vote: 0n, commit: 1 } }, new Map());
+  member = new Member(1n, disk, usualSettings);
+}
+
+function entry(index: number): Entry {
+  return { index, term: 4, type: 'normal', data: new Uint8Array(1) };
+}
+
+beforeEach(() => {
+  start([entry(2), entry(3)]);
+});
+
+describe('a pre-vote', () => {
+  it('is answered with the term of the election, and changes nothing', () => {
+    expect(receive(2n, 9, ask('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
+    expect(receive(3n, 9, ask('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
+    expect([member.raft.term, member.disk.hardState.vote]).toEqual([ownTerm, 0n]);
+  });
+
+  it('is refused with the own term, from which a member that fell behind learns it', () => {
+    const behind = { ...ask('pre-vote'), lastIndex: 2 } as MessageBody;
+    expect(receive(2n, 9, behind)).toMatchObject([{ granted: false, term: ownTerm }]);
+    expect(receive(2n, 3, ask('pre-vote'))).toMatchObject([{ granted: false, term: ownTerm }]);
+  });
+
+  it('is refused for a term in which the vote is given', () => {
+    receive(2n, 6, ask('vote'));
+    expect(receive(3n, 6, ask('pre-vote'))).toMatchObject([{ granted: false, term: 6 }]);
+    expect(receive(2n, 6, ask('pre-vote'))).toMatchObject([{ granted: true, term: 6 }]);
+  });
+
+  it('that is said yes to does not take the asking member to the term it names', () => {
+    member.raft.campaign();
+    receive(2n, 6, { type: 'pre-vote-reply', granted: false, ...unknown });
+    expect(member.raft.term).toBe(6);
+    receive(2n, 9, { type: 'pre-vote-reply', granted: true, ...unknown });
+    expect(member.raft.term).toBe(6);
+  });
+});
+
+describe('a message of an old term', () => {
+  it.each([
+    { type: 'heartbeat', commit: 1, readContext: 0n },
+    { type: 'append', prevIndex: 1, prevTerm: 1, entries: [], commit: 1 },
+    { type: 'snapshot', snapshot: { index: 9, term: 4, membership } },
+  ] as const)('from a leader is answered, so that it learns its time is over: $type', (body) => {
+    expect(receive(2n, 4, body)).toMatchObject([{ to: 2n, term: ownTerm }]);
+    expect([member.raft.leader, member.raft.lastIndex]).toEqual([0n, 3]);
+  });
+
+  it('of any other kind is ignored', () => {
+    expect(receive(2n, 4, ask('vote'))).toEqual([]);
+    expect(receive(2n, 4, { type: 'timeout-now' })).toEqual([]);
+    expect(member.raft.role).toBe('follower');
+  });
+});
+
+describe('a vote', () => {
+  it('is also a learner’s to give: it may have been promoted without knowing it yet', () => {
+    start([entry(2), entry(3)], { voters: [2n, 3n], learners: [1n] });
+    expect(receive(2n, 6, ask('vote'))).toMatchObject([{ type: 'vote-reply', granted: true }]);
+  });
+
+  it('is not asked of who hears a leader, until that has been silent for an election timeout', () => {
+    receive(2n, ownTerm, { type: 'heartbeat', commit: 1, readContext: 0n });
+    for (let i = 1; i < usualSettings.electionTicks; i++) member.raft.tick();
+    expect(receive(3n, 6, ask('vote'))).toEqual([]);
+    expect(receive(3n, 6, ask('pre-vote'))).toEqual([]);
+    member.raft.tick();
+    expect(receive(3n, 6, ask('vote'))).toMatchObject([{ granted: true, term: 6 }]);
+  });
+});
+
+describe('what others know to be committed', () => {
+  it('is learnt from a request, and told in the answer, where the entry is the same', () => {
+    expect(receive(2n, 6, ask('pre-vote', { commit: 3, commitTerm: 3 }))).toMatchObject([
+      { commit: 1, commitTerm: 1 },
+    ]);
+    expect(receive(2n, 6, ask('pre-vote', { commit: 3, commitTerm: 4 }))).toMatchObject([
+      { commit: 3, commitTerm: 4 },
+    ]);
+  });
+
+  it('ends a candidacy when it is a membership change, which is applied first', () => {
+    const context = new Uint8Array(0);
+    const data = encodeConfChange({ type: 'add-voter', member: 4n, context });
+    start([entry(2), { ...entry(3), type: 'conf-change', data }]);
+    member.raft.campaign();
+    expect(member.raft.role).toBe('pre-candidate');
+    receive(2n, 6, ask('pre-vote', { commit: 3, commitTerm: 4 }));
+    expect(member.raft.role).toBe('follower');
+    expect(member.raft.membership.voters).toEqual([1n, 2n, 3n, 4n]);
+  });
+});

@@ -1,0 +1,156 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import { hostname, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createServer } from 'node:net';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { lockDataFolder, makeFolder } from '../../store/data-dir.js';
+import { lockFolder } from '../../store/data-dir-lock.js';
+
+const holderPath = fileURLToPath(new URL('../support/lock-holder.js', import.meta.url));
+
+describe('the lock of a data folder', () => {
+  let folder: string;
+  beforeEach(() => {
+    folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-lock-'));
+  });
+  afterEach(() => {
+    fs.rmSync(folder, { recursive: true, force: true });
+  });
+
+  /** And the end of each. */
+  const holders = new Map<ChildProcess, Promise<unknown>>();
+  afterEach(async () => {
+    for (const holder of holders.keys()) await end(holder);
+    holders.clear();
+  });
+
+  const end = async (holder: ChildProcess): Promise<void> => {
+    holder.kill('SIGKILL');
+    await holders.get(holder);
+  };
+
+  /** A process that takes the lock and keeps it, and the line it says. */
+  const hold = async (
+    command: string = process.execPath,
+    ...before: readonly string[]
+  ): Promise<{ child: ChildProcess; says: string }> => {
+    const args = [...before, holderPath, folder];
+    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    holders.set(child, once(child, 'close'));
+    const [says] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
+    return { child, says };
+  };
+
+  it('is refused to a second holder, naming the process that has it', async () => {
+    const unlock = await lockDataFolder(folder);
+    await expect(lockDataFolder(folder)).rejects.toThrow(
+      `in use by process ${process.pid} on ${hostname()}`,
+    );
+    unlock();
+    (await lockDataFolder(folder))();
+    expect(fs.readdirSync(folder)).toEqual([]);
+  });
+
+  it('ends with a process that is killed', async () => {
+    const { child, says } = await hold();
+    expect(says).toBe('locked');
+    await expect(lockDataFolder(folder)).rejects.toThrow(`in use by process ${child.pid ?? 0} `);
+    await end(child);
+    (await lockDataFolder(folder))();
+    expect(fs.readdirSync(folder)).toEqual([]);
+  });
+
+  const apart = ['unshare', '--pid', '--fork', '--kill-child', '--mount-proc'] as const;
+  const canBeApart = spawnSync(apart[0], [...apart.slice(1), 'true']).status === 0;
+  const [run, needs] = canBeApart ? [it, ''] : [it.skip, 'NOT RUN, needs the right to unshare: '];
+  run(
+    `${needs}holds between processes that do not see each other, as in two containers`,
+    async () => {
+      expect(await hold(...apart, process.execPath)).toMatchObject({ says: 'locked' });
+      expect((await hold(...apart, process.execPath)).says).toMatch(/in use by process 1 on /);
+      await expect(lockDataFolder(folder)).rejects.toThrow(/in use by process 1 on /);
+    },
+  );
+
+  it('goes to exactly one of many who want it at once, whatever the dead have left', async () => {
+    for (let round = 0; round < 20; round++) {
+      if (round % 10 === 0) await end((await hold()).child);
+      const tries = Array.from({ length: 25 }, () => lockDataFolder(folder));
+      const results = await Promise.allSettled(tries);
+      const winners = results.flatMap((result) =>
+        result.status === 'fulfilled' ? [result.value] : [],
+      );
+      expect({ round, winners: winners.length }).toEqual({ round, winners: 1 });
+      winners[0]?.();
+    }
+    expect(fs.readdirSync(folder)).toEqual([]);
+  });
+
+  it('is not taken from one who listens and has no room for another connection', async () => {
+    const full = createServer((socket) => socket.destroy());
+    await once(full.listen(join(folder, `lock-${'0'.repeat(16)}`)), 'listening');
+    await expect(lockDataFolder(folder)).rejects.toThrow('in use by another process');
+    full.close();
+  });
+
+  it('is taken in a folder whose path is longer than that of a socket may be', async () => {
+    const long = join(folder, 'x'.repeat(200), 'data');
+    const unlock = await lockDataFolder(long);
+    await expect(lockDataFolder(long)).rejects.toThrow('in use by');
+    unlock();
+  });
+
+  it('is taken where the file system knows no sockets', async () => {
+    const lock = await lockFolder('/proc/self');
+    expect(await lockFolder('/proc/self')).toMatchObject({
+      owner: expect.stringMatching(/process/),
+    });
+    expect(lock).toHaveProperty('release');
+    if ('release' in lock) lock.release();
+  });
+
+  it('is not taken from a server of an earlier build, but from what one left', async () => {
+    const stat = fs.readFileSync(`/proc/${process.ppid}/stat`, 'utf8');
+    const started = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
+    const path = join(folder, 'lock');
+    fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started }));
+    await expect(lockDataFolder(folder)).rejects.toThrow(`in use by process ${process.ppid}`);
+    // The id now belongs to somebody else.
+    fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started: '1' }));
+    (await lockDataFolder(folder))();
+    expect(fs.readdirSync(folder)).toEqual([]);
+  });
+
+  it('is not given for a folder that cannot be made', async () => {
+    const file = join(folder, 'file');
+    fs.writeFileSync(file, '');
+    await expect(lockDataFolder(join(file, 'data'))).rejects.toThrow(
+      /data is not writable: ENOTDIR: not a directory$/,
+    );
+    await expect(lockDataFolder(file)).rejects.toThrow(
+      /file is not writable: ENOTDIR: not a directory$/,
+    );
+  });
+
+  it('is not given for a folder in a file system without room for it', async () => {
+    // Node's recursive mkdir never returns from this one.
+    for (const path of ['/proc/frontdesk', '/proc/frontdesk/data']) {
+      await expect(lockDataFolder(path)).rejects.toThrow(/is not writable: E/);
+    }
+  });
+});
+
+describe('makeFolder', () => {
+  it('makes what is missing on the way, for its owner only, and is content with what exists', () => {
+    const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-folder-'));
+    const path = join(folder, 'a', 'b', 'c');
+    makeFolder(path);
+    makeFolder(path);
+    expect(fs.statSync(path).mode & 0o777).toBe(0o700);
+    fs.rmSync(folder, { recursive: true });
+  });
+});

@@ -1,0 +1,206 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import Long from 'long';
+import protobuf from 'protobufjs';
+import { messageType, methodType, untypedMessage } from '../../../store/etcd-server/codec.js';
+import { encodeLong } from '../../../store/etcd-server/chunked-encoder.js';
+import { schema, type FieldRow } from '../../../store/etcd-server/schema.js';
+
+const file = new URL('../../../../schemas/etcd/rpc.json', import.meta.url);
+const root = protobuf.Root.fromJSON(
+  JSON.parse(readFileSync(file, 'utf8')) as protobuf.INamespace, // as: protobufjs's own JSON form
+  new protobuf.Root(),
+);
+
+type Struct = Record<string, unknown>;
+
+/** A value of the field, zero values left out: protobufjs writes whatever is set. */
+function valueOf(field: FieldRow, depth: number): fc.Arbitrary<unknown> {
+  const one = ((): fc.Arbitrary<unknown> => {
+    switch (field.kind) {
+      case 'message':
+        return messageOf(field.type, depth + 1);
+      case 'enum':
+        return fc.integer({ min: 1, max: 9 });
+      case 'int32':
+        return fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }).filter((each) => each !== 0);
+      case 'uint32':
+        return fc.integer({ min: 1, max: 2 ** 32 - 1 });
+      case 'bool':
+        return fc.constant(true);
+      case 'string':
+        return fc.string({ minLength: 1, maxLength: 12, unit: 'grapheme' });
+      case 'bytes':
+        return fc.uint8Array({ minLength: 1, maxLength: 12 }).map((each) => Buffer.from(each));
+      case 'int64':
+        return field.isIdentity
+          ? fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).filter((each) => each !== 0n)
+          : fc.maxSafeInteger().filter((each) => each !== 0);
+      case 'uint64':
+        return field.isIdentity
+          ? fc.bigInt({ min: 1n, max: 2n ** 64n - 1n })
+          : fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
+    }
+  })();
+  return field.isRepeated ? fc.array(one, { maxLength: 3 }) : one;
+}
+
+function messageOf(name: string, depth = 0): fc.Arbitrary<Struct> {
+  const fields = schema.messages.get(name)?.fields ?? [];
+  const shape: Record<string, fc.Arbitrary<unknown>> = {};
+  let isTaken = false;
+  for (const field of fields) {
+    if (field.kind === 'message' && depth > 2) continue;
+    if (field.isOneof && isTaken) continue;
+    isTaken ||= field.isOneof;
+    shape[field.name] = valueOf(field, depth);
+  }
+  return fc.record(shape, { requiredKeys: [] });
+}
+
+/** What protobufjs takes: 64-bit numbers as its Long. */
+function forProtobufjs(value: unknown): unknown {
+  if (typeof value === 'bigint') return Long.fromBigInt(BigInt.asIntN(64, value));
+  if (value instanceof Uint8Array) return value;
+  if (Array.isArray(value)) return value.map(forProtobufjs);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value)
+      .filter(([, each]) => !(Array.isArray(each) && each.length === 0))
+      .map(([key, each]) => [key, forProtobufjs(each)]),
+  );
+}
+
+const etcdMessages = [...schema.messages.keys()].filter((name) => !name.startsWith('grpc.'));
+
+describe('the codec', () => {
+  it.each(etcdMessages)('writes %s as protobufjs does, and reads it back', (name) => {
+    const ours = untypedMessage(name);
+    const theirs = root.lookupType(name);
+    fc.assert(
+      fc.property(messageOf(name), (message) => {
+        const bytes = ours.encode(message);
+        const expected = theirs.encode(forProtobufjs(message) as Struct).finish();
+        expect(bytes.toString('hex')).toBe(Buffer.from(expected).toString('hex'));
+        expect(ours.encode(ours.decode(bytes) as Struct).equals(bytes)).toBe(true);
+        expect(ours.decode(bytes)).toMatchObject(message);
+      }),
+      { numRuns: 15, seed: 7 },
+    );
+  });
+
+  it('fills in what was not on the wire, but not what lies in a oneof', () => {
+    const compare = messageType('etcdserverpb.Compare');
+    expect(compare.decode(new Uint8Array())).toEqual({
+      result: 0,
+      target: 0,
+      key: new Uint8Array(),
+      range_end: new Uint8Array(),
+    });
+    expect(compare.decode(compare.encode({ version: 0 }))).toMatchObject({ version: 0 });
+    expect(messageType('etcdserverpb.TxnRequest').decode(new Uint8Array())).toEqual({
+      compare: [],
+      success: [],
+      failure: [],
+    });
+  });
+
+  it('keeps an enum value it does not know, and skips fields it does not know', () => {
+    const range = messageType('etcdserverpb.RangeRequest');
+    expect(range.decode(Uint8Array.of(0x30, 99))).toMatchObject({ sort_target: 99 });
+    const unknown = Uint8Array.of(0xfa, 0x07, 2, 1, 1, 0xf8, 0x07, 0x80, 0x01, 0x18, 5);
+    expect(range.decode(unknown)).toMatchObject({ limit: 5 });
+  });
+
+  it('rounds counters beyond 2^53 and keeps identities exact', () => {
+    const grant = messageType('etcdserverpb.LeaseGrantRequest');
+    const most = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f);
+    const bytes = Buffer.concat([Uint8Array.of(0x08), most, Uint8Array.of(0x10), most]);
+    expect(grant.decode(bytes)).toEqual({ TTL: 2 ** 63, ID: 2n ** 63n - 1n });
+    expect(() => grant.encode({ TTL: 2 ** 60 })).toThrow('counter out of range');
+  });
+
+  it('refuses bytes that end early or are no message', () => {
+    const put = messageType('etcdserverpb.PutRequest');
+    for (const bytes of [[0x0a], [0x0a, 5, 1], [0x0b], [0x18, 0x80], [0xff, 0xff, 0xff, 0xff]])
+      expect(() => put.decode(Uint8Array.from(bytes))).toThrow(/^proto: /);
+    expect(() => put.decode(new Uint8Array(12).fill(0xff))).toThrow('proto: integer overflow');
+  });
+
+  it('encodes on after a message that could not be encoded', () => {
+    const member = messageType('etcdserverpb.MemberRemoveRequest');
+    expect(() => untypedMessage(member.name).encode({ ID: 5 })).toThrow('ID: uint64 expected');
+    expect(member.encode({ ID: 5n }).toString('hex')).toBe('0805');
+  });
+
+  it('knows both ends of a call', () => {
+    const watch = methodType('etcdserverpb.Watch/Watch');
+    expect(watch).toMatchObject({
+      path: '/etcdserverpb.Watch/Watch',
+      requestStream: true,
+      responseStream: true,
+    });
+    expect(watch.request.name).toBe('etcdserverpb.WatchRequest');
+  });
+});
+
+/** Without its package; authpb.Permission.Type has a name of its own in the table. */
+function nameOf({ resolvedType, type }: protobuf.Field): string {
+  const name = resolvedType?.fullName.split('.').at(-1) ?? type;
+  return name === 'Type' ? 'PermissionType' : name;
+}
+
+describe('the table of messages', () => {
+  it.each(etcdMessages)('has %s as etcd declares it', (name) => {
+    const declared = root.lookupType(name).fieldsArray.map((field) => ({
+      name: field.name,
+      number: field.id,
+      isRepeated: field.repeated,
+      isOneof: field.partOf !== null,
+      type: nameOf(field.resolve()),
+    }));
+    const ours = schema.messages.get(name)!.fields.map((field) => ({
+      name: field.name,
+      number: field.number,
+      isRepeated: field.isRepeated,
+      isOneof: field.isOneof,
+      type: field.type === '' ? field.kind : field.type.split('.').at(-1),
+    }));
+    expect(ours).toEqual(declared.sort((a, b) => a.number - b.number));
+  });
+
+  it('has every method and enum that etcd declares', () => {
+    const services = ['etcdserverpb', 'v3electionpb', 'v3lockpb'].flatMap((name) =>
+      (root.lookup(name) as protobuf.Namespace).nestedArray.filter(
+        (each) => each instanceof protobuf.Service,
+      ),
+    );
+    const declared = services.flatMap((service) =>
+      service.methodsArray.map(({ name, requestStream = false, responseStream = false }) => ({
+        path: `/${service.fullName.slice(1)}/${name}`,
+        requestStream,
+        responseStream,
+      })),
+    );
+    expect(declared.length).toBeGreaterThan(40);
+    for (const method of declared) expect(schema.methods.get(method.path)).toMatchObject(method);
+    for (const [name, values] of schema.enums)
+      if (!['PermissionType', 'ServingStatus', 'EventType', 'FilterType'].includes(name))
+        expect(root.lookupEnum(name).values).toEqual(values);
+  });
+});
+
+describe('a message with long lists', () => {
+  it('has the same bytes when it is encoded in many turns', async () => {
+    const kvs = Array.from({ length: 2_500 }, (_, index) => ({
+      key: Buffer.from(`key ${index}`),
+      mod_revision: index,
+    }));
+    const header = { revision: 5, member_id: 7n };
+    const inner = { succeeded: true, responses: [{ response_range: { header, kvs, more: true } }] };
+    const type = messageType('etcdserverpb.TxnResponse');
+    const message = { header, responses: [{ response_put: {} }, { response_txn: inner }] };
+    expect(type.encode(message).equals(await encodeLong(type.name, message))).toBe(true);
+  });
+});

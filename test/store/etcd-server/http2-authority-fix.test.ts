@@ -1,0 +1,68 @@
+// Clients that begin HTTP/2 as no library does: see store/etcd-server/http2-authority-fix.ts.
+import { once } from 'node:events';
+import { readFile, rm } from 'node:fs/promises';
+import { Duplex } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
+import { connect } from 'node:tls';
+import { expect, it } from '@jest/globals';
+import { greet, preface } from '../../../store/etcd-server/http2-authority-fix.js';
+import { startEtcdApi } from '../../../store/etcd-api.js';
+import { openMember } from '../../../store/index.js';
+import { makeEtcdTls } from '../../support/etcd-tls.js';
+import { ManualClock } from '../state/manual-clock.js';
+
+const settings = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]);
+const settingsAck = Buffer.from([0, 0, 0, 4, 1, 0, 0, 0, 0]);
+const ping = Buffer.from([0, 0, 8, 6, 0, 0, 0, 0, 0, ...Buffer.from('12345678')]);
+const unknown = Buffer.from([0, 0, 0, 11, 0, 0, 0, 0, 0]);
+
+it('settings may be answered before they were seen', async () => {
+  const tls = await makeEtcdTls();
+  const [cert, key] = await Promise.all([readFile(tls.server.cert), readFile(tls.server.key)]);
+  const member = await openMember({ onFatal: () => undefined });
+  const api = await startEtcdApi(member, {
+    listenClientUrls: ['https://127.0.0.1:0'],
+    tls: { cert, key, clientCertAuth: false },
+    random: () => 0.5,
+  });
+  const port = Number(new URL(api.urls[0] ?? '').port);
+  for (let i = 0; i < 10; i++) {
+    const client = connect({ port, ALPNProtocols: ['h2'], rejectUnauthorized: false });
+    // All of it is sent with the end of the handshake.
+    client.write(Buffer.concat([preface, settings, settingsAck, ping]));
+    let heard = Buffer.alloc(0);
+    while (!heard.includes('12345678')) {
+      const [bytes] = (await once(client, 'data')) as [Buffer]; // as: a stream of bytes
+      heard = Buffer.concat([heard, bytes]);
+    }
+    client.destroy();
+  }
+  await api.close();
+  await member.close();
+  await rm(tls.folder, { recursive: true, force: true });
+});
+
+it('what came before is not looked at again for each byte', async () => {
+  const stream = new Duplex({
+    read: () => undefined,
+    write(_, __, done) {
+      done();
+    },
+  });
+  let isReady = false;
+  greet(stream, preface, new ManualClock(), () => (isReady = true));
+  const frames = 20_000;
+  stream.push(Buffer.concat(Array.from({ length: frames }, () => unknown)));
+  for (const byte of Buffer.concat(Array.from({ length: 1_000 }, () => unknown))) {
+    stream.push(Buffer.of(byte));
+    await setImmediate();
+  }
+  expect(isReady).toBe(false);
+  stream.push(Buffer.concat([settings, settingsAck, ping]));
+  await setImmediate();
+  expect(isReady).toBe(true);
+  const bytes = stream.read() as Buffer; // as: a stream of bytes
+  expect(bytes).toHaveLength(
+    preface.length + (frames + 1_000) * unknown.length + settings.length + ping.length,
+  );
+}, 10_000);

@@ -1,0 +1,132 @@
+// curl asks for HTTP/2 wherever TLS offers it, and a proxy sends gRPC and plain requests down one connection: what counts
+// is the content type of each request.
+import { readFile, rm } from 'node:fs/promises';
+import { connect, type ClientHttp2Session } from 'node:http2';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { credentials } from '@grpc/grpc-js';
+import { methodType } from '../../../store/etcd-server/codec.js';
+import { startEtcdApi, type EtcdApi } from '../../../store/etcd-api.js';
+import { openMember, type Member } from '../../../store/index.js';
+import { makeEtcdTls, type EtcdTlsDesk } from '../../support/etcd-tls.js';
+import { base64 } from './running-api.js';
+import { RawClient } from './raw-client.js';
+
+let tls: EtcdTlsDesk;
+let ca: Buffer;
+let member: Member;
+let api: EtcdApi;
+let session: ClientHttp2Session;
+/** Failures that nobody foresaw. */
+const reports: unknown[] = [];
+const [url, metricsUrl] = [() => api.urls[0]!, () => api.metricsUrls[0]!];
+
+beforeAll(async () => {
+  tls = await makeEtcdTls();
+  ca = await readFile(tls.server.ca);
+  const fail = (error: unknown): void => {
+    console.error(error);
+    process.exitCode = 1;
+  };
+  member = await openMember({ onFatal: fail });
+  const [cert, key] = await Promise.all([readFile(tls.server.cert), readFile(tls.server.key)]);
+  api = await startEtcdApi(member, {
+    listenClientUrls: ['https://127.0.0.1:0'],
+    listenMetricsUrls: ['https://127.0.0.1:0'],
+    tls: { cert, key, clientCertAuth: false },
+    random: () => 0.5,
+    report: (error) => reports.push(error),
+  });
+  session = connect(url(), { ca });
+});
+afterAll(async () => {
+  session.close();
+  await api.close();
+  await member.close();
+  await rm(tls.folder, { recursive: true, force: true });
+  expect(reports).toEqual([]);
+});
+
+interface Asked {
+  readonly status: number | undefined;
+  readonly body: Buffer;
+}
+
+function ask(
+  over: ClientHttp2Session,
+  headers: Readonly<Record<string, string>>,
+  body?: string | Buffer,
+): Promise<Asked> {
+  return new Promise((resolve, reject) => {
+    const stream = over.request(headers, { endStream: body === undefined });
+    let status: number | undefined;
+    const chunks: Buffer[] = [];
+    stream.on('response', (answer) => (status = answer[':status']));
+    stream.on('data', (chunk: Buffer) => chunks.push(chunk));
+    stream.once('error', reject);
+    stream.once('end', () => {
+      resolve({ status, body: Buffer.concat(chunks) });
+    });
+    if (body !== undefined) stream.end(body);
+  });
+}
+
+const post = (path: string, type = 'application/json'): Record<string, string> => ({
+  ':path': path,
+  ':method': 'POST',
+  'content-type': type,
+  te: 'trailers',
+});
+
+describe('HTTP/2 over TLS', () => {
+  it.each(['/health', '/metrics', '/version', '/readyz'])('answers %s', async (path) => {
+    expect((await ask(session, { ':path': path })).status).toBe(200);
+    const alone = connect(metricsUrl(), { ca });
+    expect((await ask(alone, { ':path': path })).status).toBe(200);
+    alone.close();
+  });
+
+  it('carries the gateway, pages and gRPC on one connection', async () => {
+    const key = base64('one');
+    const put = await ask(session, post('/v3/kv/put'), JSON.stringify({ key, value: key }));
+    expect(put.status).toBe(200);
+    const { request, response, path } = methodType('etcdserverpb.KV/Range');
+    const message = request.encode({ key: Buffer.from('one') });
+    const head = Buffer.alloc(5);
+    head.writeUInt32BE(message.length, 1);
+    const framed = Buffer.concat([head, message]);
+    const range = await ask(session, post(path, 'application/grpc'), framed);
+    expect(response.decode(range.body.subarray(5)).count).toBe(1);
+    const refused = await ask(session, post('/v3/kv/put'), '{"key":');
+    expect(refused.status).toBe(400);
+  });
+
+  it('a client that leaves in the middle of its body is no failure of the server', async () => {
+    const leaving = connect(url(), { ca });
+    leaving.on('error', () => undefined);
+    const stream = leaving.request(post('/v3/kv/put'));
+    stream.on('error', () => undefined);
+    await new Promise((resolve) => stream.write('{"key":', resolve));
+    await new Promise((resolve) => leaving.ping(resolve));
+    leaving.destroy();
+    expect((await ask(session, { ':path': '/health' })).status).toBe(200);
+    expect(reports).toEqual([]);
+  });
+
+  it('streams a watch, and serves gRPC clients as before', async () => {
+    const stream = session.request(post('/v3/watch', 'application/x-www-form-urlencoded'));
+    stream.write(JSON.stringify({ create_request: { key: base64('seen') } }));
+    const lines: string[] = [];
+    const chunks = stream[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
+    const next = async (): Promise<void> => {
+      lines.push(String((await chunks.next()).value));
+    };
+    await next();
+    expect(lines.at(-1)).toContain('"created":true');
+    const client = new RawClient(url(), credentials.createSsl(ca));
+    await client.ask('etcdserverpb.KV/Put', { key: Buffer.from('seen') });
+    client.close();
+    await next();
+    expect(lines.at(-1)).toContain(base64('seen'));
+    stream.close();
+  });
+});

@@ -1,0 +1,274 @@
+// The room for long answers: what is built, what waits, who gives way.
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { nobody } from '../../../store/etcd-server/caller-identity.js';
+import type { Call } from '../../../store/etcd-server/handler-types.js';
+import { kvService } from '../../../store/etcd-server/services/kv-service.js';
+import { LongAnswers, type AnswerSize } from '../../../store/etcd-server/services/response-memory-budget.js';
+import { runEtcd, type RunningEtcd } from './running-etcd.js';
+
+const utf8 = (text: string): Buffer => Buffer.from(text);
+
+/** Room for two answers of half a megabyte. */
+const megabyte = 1_000_000;
+
+interface Asked {
+  readonly call: Call;
+  /** The client has read the answer, or gives up. */
+  end(): void;
+}
+
+function ask(): Asked {
+  const over = new AbortController();
+  const { signal } = over;
+  return {
+    call: {
+      signal,
+      get isOver() {
+        return signal.aborted;
+      },
+      needsLeader: false,
+      caller: () => Promise.resolve(nobody),
+    },
+    end() {
+      over.abort();
+    },
+  };
+}
+
+/** Lets everything happen that waits for nobody. */
+const settle = () => new Promise(setImmediate);
+
+/** Answers a call with `bytes`, and notes it. */
+function give(answers: LongAnswers, { call }: Asked, bytes: number, built: number[]) {
+  return answers.give(call, async (size) => {
+    size.addBytes(bytes);
+    built.push(bytes);
+  });
+}
+
+it('an answer waits until those before it have been read', async () => {
+  const answers = new LongAnswers(megabyte);
+  const built: number[] = [];
+  const [first, second, third, fourth] = [ask(), ask(), ask(), ask()];
+  await give(answers, first, 500_001, built);
+  await give(answers, second, 500_002, built);
+  const waiting = [give(answers, third, 900_003, built), give(answers, fourth, 900_004, built)];
+  await settle();
+  expect(built).toEqual([500_001, 500_002]);
+  first.end();
+  await waiting[0];
+  await settle();
+  expect(built).toEqual([500_001, 500_002, 900_003]);
+  third.end();
+  await waiting[1];
+  expect(built).toEqual([500_001, 500_002, 900_003, 900_004]);
+});
+
+it('a short answer never waits, and who gives up leaves the line', async () => {
+  const answers = new LongAnswers(megabyte);
+  const built: number[] = [];
+  const [long, other, last] = [ask(), ask(), ask()];
+  await give(answers, long, 2 * megabyte, built);
+  const gone = give(answers, other, 100_000, built);
+  const waiting = give(answers, last, 100_001, built);
+  await give(answers, ask(), 1000, built);
+  other.end();
+  await expect(gone).rejects.toThrow('context canceled');
+  long.end();
+  await waiting;
+  expect(built).toEqual([2 * megabyte, 1000, 100_001]);
+});
+
+it('of answers that grow beyond the room together the oldest goes on, the others begin anew', async () => {
+  const answers = new LongAnswers(megabyte);
+  const log: string[] = [];
+  const calls = [ask(), ask(), ask()];
+  const build = (name: number) => async (size: AnswerSize) => {
+    log.push(`${name} begins`);
+    for (let part = 0; part < 10; part++) {
+      size.addBytes(100_000);
+      await settle();
+    }
+    log.push(`${name} is done`);
+  };
+  const all = calls.map(async (asked, name) => {
+    await answers.give(asked.call, build(name));
+    asked.end();
+  });
+  await Promise.all(all);
+  expect(log.slice(0, 4)).toEqual(['0 begins', '1 begins', '2 begins', '0 is done']);
+  // One after the other, in whichever order they gave way.
+  const [next] = log.slice(4);
+  expect(log.slice(5, 6)).toEqual([next?.replace('begins', 'is done')]);
+  expect(log).toHaveLength(8);
+});
+
+it('what may be done once only waits for its room before it is done, and a few begin at a time', async () => {
+  const answers = new LongAnswers(megabyte);
+  const [unread, ...writers] = Array.from({ length: 21 }, ask);
+  await give(answers, unread!, megabyte, []);
+  const done: Asked[] = [];
+  const all = writers.map((asked) =>
+    answers.give(asked.call, async (size) => {
+      size.beginOnce(true);
+      done.push(asked);
+      await settle();
+      size.addBytes(2 * megabyte);
+    }),
+  );
+  await settle();
+  expect(done).toHaveLength(0);
+  unread!.end();
+  for (const count of [4, 8, 12, 16, 20]) {
+    await settle();
+    await settle();
+    expect(done).toHaveLength(count);
+    for (const asked of done) asked.end();
+  }
+  await Promise.all(all);
+});
+
+it('what is made once is not made anew when it gets longer than was known', async () => {
+  const answers = new LongAnswers(megabyte);
+  await give(answers, ask(), megabyte, []);
+  let made = 0;
+
+  await answers.give(ask().call, async (size) => {
+    size.beginOnce(false);
+    made += 1;
+    size.addBytes(megabyte);
+  });
+  expect(made).toBe(1);
+});
+
+it('of many long answers that are ready at once a few are sent in a turn', async () => {
+  const etcd = await runEtcd();
+  const served = kvService(etcd.member);
+  const handlerOf = (name: string) => {
+    const found = served.find(({ method }) => method.path.endsWith(`/${name}`));
+    if (found?.type !== 'unary') throw new Error(`no method ${name}`);
+    const { request } = found.method;
+    return (message: object) => found.handle(request.decode(request.encode(message)), ask().call);
+  };
+  const key = utf8('long');
+  await handlerOf('Put')({ key, value: new Uint8Array(megabyte) });
+  let sent = 0;
+  let sentMost = 0;
+  let isOver = false;
+  const countTurns = async () => {
+    for (; !isOver; sent = 0) {
+      await settle();
+      sentMost = Math.max(sentMost, sent);
+    }
+  };
+  const counting = countTurns();
+  const txn = { success: [{ request_put: { key: utf8('a') } }, { request_range: { key } }] };
+  const asks = Array.from({ length: 40 }, async (_, at) => {
+    await (at % 2 === 0 ? handlerOf('Range')({ key }) : handlerOf('Txn')(txn));
+    sent++;
+  });
+  await Promise.all(asks);
+  isOver = true;
+  await counting;
+  await etcd.close();
+  // Two megabytes, begun in a turn, and ended in the next.
+  expect(sentMost).toBeGreaterThan(0);
+  expect(sentMost).toBeLessThanOrEqual(6);
+});
+
+describe('of writes that read', () => {
+  let etcd: RunningEtcd;
+  /** Calls a method of the API with room for little more than one long answer. */
+  let send: (name: string, request: object, asked: Asked) => Promise<unknown>;
+
+  beforeAll(async () => {
+    etcd = await runEtcd();
+    const served = kvService(etcd.member, megabyte / 10);
+    send = (name, request, { call }) => {
+      const found = served.find(({ method }) => method.path.endsWith(`/${name}`));
+      if (found?.type !== 'unary') throw new Error(`no method ${name}`);
+      const message = found.method.request;
+      return found.handle(message.decode(message.encode(request)), call);
+    };
+    await send('Put', { key: utf8('long/1'), value: new Uint8Array(megabyte) }, ask());
+  });
+
+  afterAll(() => etcd.close());
+
+  const under = (prefix: string) => ({ key: utf8(`${prefix}/`), range_end: utf8(`${prefix}0`) });
+  const writeAndRead = (prefix: string) => ({
+    success: [
+      { request_put: { key: utf8(`${prefix}/2`), value: utf8('2') } },
+      { request_range: under(prefix) },
+    ],
+  });
+
+  it('nested transactions have no more operations than one turn can take', async () => {
+    const reads = Array.from({ length: 50 }, () => ({ request_range: under('short') }));
+    const nested = (count: number) => ({
+      success: Array.from({ length: count }, () => ({ request_txn: { success: reads } })),
+    });
+    await send('Txn', nested(30), ask());
+    await expect(send('Txn', nested(50), ask())).rejects.toThrow('too many operations');
+  });
+
+  it('those that give back much wait for those before them, others for nobody', async () => {
+    const [unread, writer] = [ask(), ask()];
+    await send('Range', under('long'), unread);
+    await send('Txn', writeAndRead('short'), ask());
+    await send('DeleteRange', { ...under('short'), prev_kv: true }, ask());
+    const log: string[] = [];
+    const waiting = send('Txn', writeAndRead('long'), writer).then(() => log.push('written'));
+    await send('Range', under('short'), ask());
+    log.push('read');
+    unread.end();
+    await waiting;
+    writer.end();
+    expect(log).toEqual(['read', 'written']);
+  });
+
+  it('one that gives back a single long value waits as well while others are unread', async () => {
+    const [unread, writer, putter] = [ask(), ask(), ask()];
+    await send('Range', under('long'), unread);
+    const get = { key: utf8('long/1') };
+    const success = [
+      { request_put: { key: utf8('single'), value: utf8('1') } },
+      { request_range: get },
+    ];
+    const written = send('Txn', { success }, writer);
+    const put = send('Put', { ...get, value: new Uint8Array(megabyte), prev_kv: true }, putter);
+    // Whatever was proposed before this one has been written.
+    await send('Put', { key: utf8('later'), value: utf8('1') }, ask());
+    expect(await send('Range', { key: utf8('single') }, ask())).toMatchObject({ count: 0 });
+    unread.end();
+    await written;
+    writer.end();
+    await put;
+    putter.end();
+    expect(await send('Range', { key: utf8('single') }, ask())).toMatchObject({ count: 1 });
+  });
+
+  it('a long value is written at once where the transaction reads only if it does not write', async () => {
+    const unread = ask();
+    await send('Range', under('long'), unread);
+    const put = { key: utf8('other'), value: new Uint8Array(megabyte) };
+    const failure = [{ request_range: { key: put.key } }];
+    const written = await send('Txn', { success: [{ request_put: put }], failure }, ask());
+    expect(written).toMatchObject({ succeeded: true });
+    unread.end();
+  });
+
+  it('what one writes itself, and reads, counts with its key', async () => {
+    const [unread, writer] = [ask(), ask()];
+    await send('Range', under('long'), unread);
+    const put = { key: utf8(`named/${'x'.repeat(megabyte / 10)}`), value: utf8('1') };
+    const success = [{ request_put: put }, { request_range: under('named') }];
+    const waiting = send('Txn', { success }, writer);
+    writer.end();
+    await expect(waiting).rejects.toThrow('context canceled');
+    expect(await send('Range', { ...under('named'), count_only: true }, ask())).toMatchObject({
+      count: 0,
+    });
+    unread.end();
+  });
+});

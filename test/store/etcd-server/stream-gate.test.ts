@@ -1,0 +1,63 @@
+// Many requests that one HTTP/2 connection sends at once: see store/etcd-server/stream-gate.ts.
+import { once } from 'node:events';
+import { connect, constants } from 'node:http2';
+import { connect as connectSocket } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers';
+import { expect, it } from '@jest/globals';
+import { preface } from '../../../store/etcd-server/http2-authority-fix.js';
+import { perTurnMax } from '../../../runtime/scheduler/request-gate.js';
+import { runEtcd } from './running-etcd.js';
+
+it('begin in several turns of the event loop, also when some are taken back', async () => {
+  const begun = [0];
+  const etcd = await runEtcd({
+    http: (request, response) => {
+      begun[begun.length - 1] = (begun.at(-1) ?? 0) + 1;
+      request.pipe(response);
+    },
+  });
+  let isOver = false;
+  const count = (): void => {
+    begun.push(0);
+    if (!isOver) setImmediate(count);
+  };
+  count();
+  const session = connect(etcd.url);
+  const answers = Array.from({ length: 2_000 }, async (_, i) => {
+    const stream = session.request({ ':path': '/', ':method': 'POST' });
+    stream.on('error', () => undefined);
+    if (i % 4 === 0) {
+      stream.close(constants.NGHTTP2_CANCEL);
+      return undefined;
+    }
+    stream.end(String(i));
+    return (await buffer(stream)).toString();
+  });
+  const texts = await Promise.all(answers);
+  isOver = true;
+  expect(texts.filter((text, i) => i % 4 !== 0 && text !== String(i))).toEqual([]);
+  expect(Math.max(...begun)).toBeLessThanOrEqual(2 * perTurnMax);
+  session.close();
+  await etcd.close();
+});
+
+it('of a client that breaks the protocol at once is over before it begins', async () => {
+  const etcd = await runEtcd({ http: (_, response) => response.end() });
+  const settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
+  const settingsAck = [0, 0, 0, 4, 1, 0, 0, 0, 0];
+  // GET, http, /, authority "a", with more to come; no ping belongs to a stream.
+  const get = [0, 0, 6, 1, 4, 0, 0, 0, 1, 0x82, 0x86, 0x84, 0x01, 1, 97];
+  const badPing = [0, 0, 8, 6, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0];
+  const frames = Buffer.from([...settings, ...settingsAck, ...get, ...badPing]);
+  for (let i = 0; i < 5; i++) {
+    const client = connectSocket(Number(new URL(etcd.url).port));
+    client.on('error', () => undefined);
+    client.resume();
+    client.write(Buffer.concat([preface, frames]));
+    await once(client, 'close');
+  }
+  const answer = await fetch(etcd.url);
+  expect(answer.status).toBe(200);
+  await etcd.close();
+});

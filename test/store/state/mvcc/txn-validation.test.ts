@@ -1,0 +1,22 @@
+// What transactions may write is shown in test/contracts/txn-cases.ts; this is about very large ones.
+import { expect, it } from '@jest/globals';
+import type { Op } from '../../../../store/index.js';
+import { checkTxn } from '../../../../store/state/mvcc/txn-validation.js';
+import { deleteOp, putOp, txnOf } from '../../../contracts/operations.js';
+
+const names = Array.from({ length: 30_000 }, (_, index) => `key-${index}`);
+
+it('finds the one key of 60,000 that is written twice, however deep it lies', () => {
+  const plain = names.flatMap((name) => [putOp(name), deleteOp(`${name}-old`)]);
+  const nest = (ops: Op[], depth: number): Op[] =>
+    depth === 0
+      ? ops
+      : nest([{ type: 'txn', txn: { ...txnOf(ops), failure: [putOp(names[0]!)] } }], depth - 1);
+  expect(() => {
+    checkTxn(txnOf(nest(plain, 300)));
+  }).not.toThrow();
+  const twice = [...plain, deleteOp('key-29999', 'key-3')];
+  expect(() => {
+    checkTxn(txnOf(nest(twice, 300)));
+  }).toThrow('duplicate');
+});
