@@ -1,5 +1,6 @@
-// Every built-in kind, one row each: `plural` (core) or `plural.group`. Groups stand in the order in which discovery and
-// the APIServices have them. What is known of a kind is in the file or folder of its name.
+// The table of all built-in kinds, keyed by `plural` for the core group and `plural.group` for the
+// others. The order of the groups determines their order in discovery and their APIService
+// priority.
 import { review } from './authorization/access-reviews.js';
 import {
   mutatingAdmissionPolicy,
@@ -64,7 +65,9 @@ import {
 } from './admissionregistration/webhook-configuration/webhook-configuration.js';
 
 export interface KindsConfig extends ServiceConfig {
-  /** Definitions are read and checked in custom/, which builds on this folder. */
+  /**
+   * The CRD strategy. It is injected because it lives in custom/, which depends on this directory.
+   */
   readonly customResourceDefinition: Kind;
   /** Whether StorageVersionMigrations are served. */
   readonly storageMigration?: boolean;

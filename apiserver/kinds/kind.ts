@@ -1,9 +1,10 @@
-// Kind: all that the server knows of a built-in kind beyond its schema and its verbs (schemas/resources.json). Each has
-// one value of this type in a file or folder of its name, and one row in built-in-kinds.ts. What is left out is false or empty.
+// Describes the behavior of a built-in kind, apart from its schema and verbs
+// (schemas/resources.json). Each kind defines one `Kind` and is registered in built-in-kinds.ts.
+// Omitted properties default to false or empty.
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { Resource, StorageRow, Strategy } from './resource.js';
 
-/** Said of the row as it is; resource.ts describes them. */
+/** Properties that are copied to the resource descriptor. They are documented in resource.ts. */
 type RowFacts = Pick<
   Resource,
   | 'shortNames'
@@ -20,14 +21,17 @@ type RowFacts = Pick<
 
 export interface Kind
   extends Strategy, Partial<RowFacts>, Pick<StorageRow, 'conversion' | 'upgrade'> {
-  /** Beside metadata.name and metadata.namespace: each path with its value when absent, or what reads it. */
+  /**
+   * Field selector paths other than `metadata.name` and `metadata.namespace`. Each maps to its
+   * value when unset, or to a function that reads it.
+   */
   readonly selectableFields?: Readonly<Record<string, string | ((object: JsonObject) => string)>>;
-  /** Path below /registry in a real cluster, where it is not the plural. */
+  /** kube-apiserver's etcd key prefix under /registry, if it is not the plural name. */
   readonly kubernetesPath?: string;
-  /** Group version in the store, where it is not the served one. */
+  /** The group version used for storage, if it differs from the served one. */
   readonly storedVersion?: string;
-  /** Versions that are served although they are not stable. */
+  /** Beta versions that are served in addition to the stable ones. */
   readonly betaVersions?: readonly string[];
-  /** What differs in a served version, as `v1`. */
+  /** Overrides for individual served versions, keyed by version (`v1`). */
   readonly versions?: Readonly<Record<string, Pick<Kind, 'columns' | 'conversion'>>>;
 }

@@ -1,5 +1,6 @@
-// The expressions of webhooks and policies: all must compile, and come to what they must. There may be thousands, so they are checked
-// apart from the other rules, in steps. Blank ones are told of by those.
+// Compiles and type-checks the CEL expressions of webhook configurations and admission policies. An
+// object can have thousands, so this runs incrementally and separately from field validation. Field
+// validation reports blank expressions.
 import { compileCondition } from '../../cel/admission-variables.js';
 import { types } from '../../cel/checker/types.js';
 import { instantiationFailed } from '../../cel/environment.js';
@@ -11,7 +12,11 @@ import {
   policyExpressions,
   type PolicyExpressions,
 } from '../../cel/policy-expressions.js';
-import { internalFault, invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
+import {
+  internalFault,
+  invalid,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
 import { child, children, text } from '../validation/field-accessors.js';
@@ -19,7 +24,7 @@ import { child, children, text } from '../validation/field-accessors.js';
 interface Written {
   readonly path: string;
   readonly text: string;
-  /** A text says what is wrong. */
+  /** Returns an error message (a string) if compilation fails. */
   readonly compile: (text: string) => unknown;
 }
 
@@ -40,7 +45,7 @@ function* errorsOf(expressions: Iterable<Written>): Steps<FieldError[]> {
   return errors;
 }
 
-/** Of a webhook, or of a policy's spec. */
+/** `parent` is a webhook or the spec of a policy. */
 const conditionsOf = (parent: JsonObject, path: string): Written[] =>
   children(parent, 'matchConditions').map((condition, index) => ({
     path: `${path}.matchConditions[${index}].expression`,

@@ -1,4 +1,4 @@
-// DaemonSet.
+// Strategy for DaemonSet.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { Json, KubeObject } from '../../apimachinery/kube-object.js';
 import {
@@ -47,7 +47,9 @@ const status = withStatus({
   numberReady: 0,
 });
 
-/** What was a field of its own before apps/v1: how often the template has changed. */
+/**
+ * Counts changes to the Pod template. Before apps/v1 this was the field `spec.templateGeneration`.
+ */
 const templateCount = 'deprecated.daemonset.template.generation';
 
 const templatesOf = ({ metadata }: KubeObject): number =>
@@ -74,10 +76,14 @@ export const daemonSet: Kind = {
     ),
     integerColumn(
       'Available',
-      'Nodes whose pod is ready for long enough.',
+      'Nodes whose pod has been ready for minReadySeconds.',
       'status.numberAvailable',
     ),
-    column('Node Selector', 'Which nodes are meant.', labelsOf('spec.template.spec.nodeSelector')),
+    column(
+      'Node Selector',
+      'Node selector of the pod template.',
+      labelsOf('spec.template.spec.nodeSelector'),
+    ),
     ...selectingTemplateColumns,
   ),
 

@@ -1,4 +1,4 @@
-// Deployment.
+// Strategy for Deployment.
 import {
   column,
   numberOf,
@@ -59,13 +59,17 @@ export const deployment: Kind = {
   hasGeneration: true,
   countsMetadata: 'annotations',
   columns: withNameAndAge(
-    column('Ready', 'Pods that are ready, of those wanted.', readyOfWanted),
+    column('Ready', 'Ready pods out of the desired number.', readyOfWanted),
     column(
       'Up-to-date',
       'Pods made from the current template.',
       numberOf('status.updatedReplicas'),
     ),
-    column('Available', 'Pods ready for long enough.', numberOf('status.availableReplicas')),
+    column(
+      'Available',
+      'Pods that have been ready for minReadySeconds.',
+      numberOf('status.availableReplicas'),
+    ),
     ...podTemplateColumns(['spec', 'template'], selectorOf('spec.selector', '')),
   ),
 
@@ -86,7 +90,7 @@ export const deployment: Kind = {
   }),
   ...withStatus(),
   validate: against({ spec: struct(deploymentSpec) }),
-  // apps/v1 forbids it: the ReplicaSets made so far would be lost.
+  // The selector is immutable in apps/v1, because a change would orphan the existing ReplicaSets.
   validateUpdate: immutable('spec.selector'),
   validateStatusUpdate: checkCounters(
     [

@@ -1,5 +1,6 @@
-// ReplicaSets of Deployments. A Deployment knows its ReplicaSet by the template, and makes another one, without end, if that differs from
-// its own. So what a Deployment has from an earlier version, and a new one would not get, its ReplicaSets have, too.
+// Preserves legacy values in ReplicaSets that a Deployment owns. The Deployment controller finds
+// its ReplicaSet by comparing Pod templates, and creates new ones endlessly if they differ. So a
+// value that an earlier frontdesk version stored in a Deployment must survive in its ReplicaSets.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { child, children } from '../validation/field-accessors.js';
 
@@ -7,7 +8,7 @@ export const isOfDeployment = ({ kind, metadata: { ownerReferences = [] } }: Kub
   kind === 'ReplicaSet' &&
   ownerReferences.some((owner) => owner.kind === 'Deployment' && owner.controller === true);
 
-/** `fill` rounds amounts to thousandths: here smaller parts stay. */
+/** Wraps a defaulter that rounds quantities to milli precision, and restores the finer values. */
 export const keepingAmounts =
   (fill: (set: KubeObject) => unknown) =>
   (set: KubeObject): void => {

@@ -1,11 +1,14 @@
-// Parts of an autoscaler that came as text.
+// Sanitizes HPA fields that were parsed from autoscaling/v1 annotations.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { typeOf } from '../../schema/compile-type.js';
 import { decodeProblem } from '../../schema/decode-error.js';
 import { kubernetesTypes } from '../../schema/type-registry.js';
 import { prune } from '../../schema/prune.js';
 
-/** Without what does not fit the type: a controller that meets such a thing can read no autoscaler at all. */
+/**
+ * Drops fields that do not match the v2 schema. One such field would prevent a controller from
+ * decoding any list of HPAs.
+ */
 export function fitting(part: 'Spec' | 'Status', fields: JsonObject): JsonObject {
   const type = typeOf(`io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler${part}`, kubernetesTypes);
   const fits = Object.entries(fields).filter(

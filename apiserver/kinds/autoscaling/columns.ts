@@ -1,4 +1,4 @@
-// The TARGETS cell of an autoscaler, as `cpu: 12%/80%`, and its neighbours.
+// Table columns for HorizontalPodAutoscaler (HPA).
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import {
   column,
@@ -14,7 +14,10 @@ import type { Column } from '../resource.js';
 import { child, children, integer, isSet } from '../validation/field-accessors.js';
 import { scalerFromV1, sourceOf } from './v1-conversion.js';
 
-/** One metric as `current/target`, e.g. `cpu: 12%/80%`; unknown until a controller has measured. */
+/**
+ * Formats a metric as `current/target`, such as `cpu: 12%/80%`. The current value is `<unknown>`
+ * until the controller reports it.
+ */
 function metricText(metric: JsonObject, measured: JsonObject | undefined): string {
   const type = textAt(metric, 'type');
   const field = sourceOf(metric);
@@ -49,13 +52,13 @@ function metricsText(scaler: JsonObject): string {
   return texts.length > 2 ? `${shown} + ${texts.length - 2} more...` : shown;
 }
 
-/** Written for the v2 shape. */
+/** These columns read the v2 schema. */
 export const scalerColumns: readonly Column[] = withNameAndAge(
-  column('Reference', 'What is scaled.', pairOf('spec.scaleTargetRef', ['kind', 'name'])),
-  column('Targets', 'Measured and wanted values of each metric.', metricsText),
-  column('MinPods', 'Fewest pods.', textOf('spec.minReplicas', '<unset>')),
-  column('MaxPods', 'Most pods.', numberOf('spec.maxReplicas')),
-  column('Replicas', 'Pods now.', numberOf('status.currentReplicas')),
+  column('Reference', 'Workload that is scaled.', pairOf('spec.scaleTargetRef', ['kind', 'name'])),
+  column('Targets', 'Current and target value of each metric.', metricsText),
+  column('MinPods', 'Minimum number of replicas.', textOf('spec.minReplicas', '<unset>')),
+  column('MaxPods', 'Maximum number of replicas.', numberOf('spec.maxReplicas')),
+  column('Replicas', 'Current number of replicas.', numberOf('status.currentReplicas')),
 );
 
 export const scalerV1Columns = scalerColumns.map((column): Column => ({

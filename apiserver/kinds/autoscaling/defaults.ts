@@ -1,4 +1,4 @@
-// Defaults of a HorizontalPodAutoscaler, in v2: it scales by CPU when nothing else is said.
+// Defaults for an autoscaling/v2 HPA. Without metrics, it targets 80% CPU utilization.
 import { cloneJson } from '../../apimachinery/json/json.js';
 import { always, defaults, each } from '../validation/defaults.js';
 import { isEmpty } from '../validation/field-accessors.js';

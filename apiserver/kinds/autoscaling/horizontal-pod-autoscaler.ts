@@ -1,4 +1,5 @@
-// HorizontalPodAutoscaler, in both served versions: v1 knows only a CPU percentage, v2 metrics and behavior.
+// Strategy for HorizontalPodAutoscaler (HPA). autoscaling/v1 has only a CPU target; v2 adds metrics
+// and scaling behavior.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { anyField, notBoth } from '../validation/union-validators.js';
 import {
@@ -109,7 +110,7 @@ const metricSources = {
   }),
 };
 
-/** A metric's type names the one source that it has. */
+/** A metric must set exactly the source field that its `type` names. */
 const checkSource: Rule = (metric, at) => {
   const type = text(metric, 'type');
   const source = sourceOf(metric);
@@ -162,7 +163,7 @@ const scalerSpec = facts(
   },
 );
 
-/** All that scales is in a group, but for the oldest kind. */
+/** Every scalable kind except ReplicationController belongs to a named API group. */
 const targetInGroup = struct(
   facts((target, at) => {
     const version = text(target, 'apiVersion');
@@ -198,7 +199,7 @@ export const horizontalPodAutoscaler: Kind = {
     changedAsV2(clearStatus({ desiredReplicas: 0 }))(scaler);
   },
   prepareForUpdate: changedAsV2(keepStatus),
-  // In v1, parts of it are annotations, which whoever writes the status may change.
+  // In v1, parts of the spec are annotations, which a status update could otherwise change.
   prepareForStatusUpdate: changedAsV2((scaler, old) => {
     copyField(scaler, old, 'spec');
   }),

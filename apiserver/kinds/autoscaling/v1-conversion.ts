@@ -1,5 +1,5 @@
-// HorizontalPodAutoscaler v1 <-> v2 (stored). What v1 has no field for travels in annotations, in the shapes
-// a real server writes, so that a v1 client's read-modify-write loses nothing.
+// Converts HPAs between autoscaling/v1 and v2 (the storage version). v2-only fields are carried in
+// annotations in kube-apiserver's format, so that a v1 read-modify-write loses nothing.
 import { ownValue } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -22,7 +22,7 @@ const defaultCpuPercent = 80;
 
 type Source = 'containerResource' | 'external' | 'object' | 'pods' | 'resource';
 
-/** Where a metric of each type keeps its source, in both versions. */
+/** Maps each metric type to its source field, which is the same in both versions. */
 export const metricTypes: Readonly<Record<string, Source>> = {
   ContainerResource: 'containerResource',
   External: 'external',
@@ -34,10 +34,13 @@ export const metricTypes: Readonly<Record<string, Source>> = {
 export const sourceOf = (metric: JsonObject): Source | undefined =>
   ownValue(metricTypes, text(metric, 'type'));
 
-/** What is wanted of a metric (in spec), or what was measured (in status). */
+/** Selects a metric's target (in the spec) or its current value (in the status). */
 type Side = 'target' | 'current';
 
-/** A field of a source in v1; the object inside the source that has it in v2 ('': itself), and its name there. */
+/**
+ * Lists each flat v1 field of a metric source, followed by the nested v2 object that holds it (''
+ * for the source itself) and its v2 name.
+ */
 const flatNames = (field: string, side: Side): readonly (readonly [string, string, string])[] => [
   ['name', '', 'name'],
   ['container', '', 'container'],
@@ -52,10 +55,9 @@ const flatNames = (field: string, side: Side): readonly (readonly [string, strin
 const items = (value: Json | undefined): JsonObject[] =>
   Array.isArray(value) ? value.filter(isJsonObject) : [];
 
-/** Undefined for an empty list. */
 const some = (list: Json[]): Json[] | undefined => (list.length === 0 ? undefined : list);
 
-/** An object without its absent fields. */
+/** Drops null and undefined fields. */
 const present = (fields: JsonObject): JsonObject =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => (value ?? null) !== null));
 
@@ -65,7 +67,7 @@ const without = <Value>(
 ): Record<string, Value> =>
   Object.fromEntries(Object.entries(object).filter(([name]) => !names.includes(name)));
 
-/** v2 `{metric, target|current, describedObject}` -> v1's flat fields. */
+/** Converts v2's `{metric, target|current, describedObject}` to v1's flat fields. */
 function flatten(metric: JsonObject, side: Side): JsonObject {
   const field = sourceOf(metric) ?? '';
   const source = child(metric, field);
@@ -73,7 +75,7 @@ function flatten(metric: JsonObject, side: Side): JsonObject {
   const flat: JsonObject = {};
   for (const [name, part, member] of flatNames(field, side)) {
     flat[name] = (part === '' ? source : child(source, part))?.[member];
-    // v1 has no way to leave an object metric's value out: a real server writes "0" there.
+    // The value of an object metric is not optional in v1, so kube-apiserver writes "0".
     if (field === 'object' && member === 'value') flat[name] ??= '0';
   }
   return { type: metric['type'], [field]: present(flat) };
@@ -116,17 +118,20 @@ const cpuMetric = (side: Side, averageUtilization: Json | undefined): JsonObject
   },
 });
 
-/** undefined for text that is not JSON: a client's broken annotation is dropped, as upstream does. */
+/**
+ * Returns undefined for invalid JSON, so that a malformed annotation is dropped as in
+ * kube-apiserver.
+ */
 function parse(json: Json | undefined): Json | undefined {
   if (typeof json !== 'string') return undefined;
   try {
-    return JSON.parse(json) as Json; // as: JSON.parse gives JSON
+    return JSON.parse(json) as Json; // Safe because JSON.parse returns only JSON values.
   } catch {
     return undefined;
   }
 }
 
-/** With these annotations of ours and no others. */
+/** Replaces all round-trip annotations with the provided ones. */
 function annotated(
   { annotations = {}, ...rest }: KubeObject['metadata'],
   ours: Readonly<Record<string, string>>,
@@ -161,7 +166,7 @@ function behaviorAnnotation(behavior: JsonObject | undefined): JsonObject | unde
   );
 }
 
-/** v2 -> v1. */
+/** Converts a v2 HPA to v1. */
 export function scalerToV1(stored: KubeObject): KubeObject {
   const spec = child(stored, 'spec');
   const status = child(stored, 'status');
@@ -200,14 +205,14 @@ export function scalerToV1(stored: KubeObject): KubeObject {
   };
 }
 
-/** v1 -> v2; without any metric the old implicit 80 % of CPU becomes an explicit one. */
+/** Converts a v1 HPA to v2. Without any metric, the implicit 80% CPU target becomes explicit. */
 export const scalerToStored = (object: KubeObject): KubeObject => ({
   ...scalerFromV1(object),
   apiVersion: 'autoscaling/v2',
   kind: object.kind,
 });
 
-/** The same for any JSON object; table cells read v1 objects through it. */
+/** Converts the spec and status of any JSON object from v1 to v2. Table columns also use it. */
 export function scalerFromV1(object: JsonObject): KubeObject {
   const metadata: KubeObject['metadata'] = child(object, 'metadata') ?? {};
   const carried = (key: keyof typeof keys): Json | undefined =>
@@ -251,10 +256,12 @@ function statusToV2(status: JsonObject, carried: Carried): JsonObject {
   return present({ ...replicas, ...rest, ...kept, currentMetrics: some(currentMetrics) });
 }
 
-/** So deep do the fields of a behavior lie. */
+/** The nesting depth of the fields in `spec.behavior`. */
 const behaviorDepth = 4;
 
-/** A real server writes `ScaleUp` there. */
+/**
+ * Lowercases the first letter of each key, because the annotation has Go field names (`ScaleUp`).
+ */
 function withSmallNames(value: Json | undefined, depth = behaviorDepth): Json | undefined {
   if (depth === 0) return value;
   if (Array.isArray(value)) return value.map((item) => withSmallNames(item, depth - 1) ?? null);
@@ -265,5 +272,5 @@ function withSmallNames(value: Json | undefined, depth = behaviorDepth): Json | 
       name.charAt(0).toLowerCase() + name.slice(1),
       withSmallNames(inner, depth - 1),
     ]);
-  return Object.fromEntries(small) as JsonObject; // as: of JSON
+  return Object.fromEntries(small) as JsonObject; // Safe because all entries come from JSON values.
 }

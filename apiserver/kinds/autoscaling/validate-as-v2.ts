@@ -1,5 +1,5 @@
-// What a client of v1 writes is completed and judged as v2, as by a real server: what v1 has no field for lies in annotations, and
-// nobody has looked at it there.
+// Defaults and validates autoscaling/v1 HPAs as v2, like kube-apiserver. v1 carries the v2-only
+// fields in annotations, which would otherwise go unchecked.
 import type { FieldError } from '../../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { copyField } from '../validation/field-accessors.js';
@@ -8,7 +8,7 @@ import { scalerToStored, scalerToV1 } from './v1-conversion.js';
 const isV1 = (scaler: KubeObject): boolean => scaler.apiVersion === 'autoscaling/v1';
 const asV2 = (scaler: KubeObject): KubeObject => (isV1(scaler) ? scalerToStored(scaler) : scaler);
 
-/** Of a function that changes a scaler of v2. */
+/** Wraps a function that mutates a v2 HPA, so that it also accepts v1. */
 export const changedAsV2 =
   (change: (scaler: KubeObject, old: KubeObject) => unknown) =>
   (scaler: KubeObject, old = scaler): void => {
@@ -20,7 +20,7 @@ export const changedAsV2 =
     copyField(scaler.metadata, changed.metadata, 'annotations');
   };
 
-/** Of a function that judges a scaler of v2. */
+/** Wraps a function that validates a v2 HPA, so that it also accepts v1. */
 export const judgedAsV2 =
   (judge: (scaler: KubeObject, old: KubeObject) => FieldError[]) =>
   (scaler: KubeObject, old = scaler): FieldError[] =>

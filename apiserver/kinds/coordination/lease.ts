@@ -1,4 +1,4 @@
-// Lease: who leads, and until when.
+// Strategy for Lease.
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { against, facts, given, optional } from '../validation/validators.js';
@@ -13,7 +13,7 @@ const spec = facts(
   (spec, at) => {
     const strategy = text(spec, 'strategy');
     const known = 'OldestEmulationVersion';
-    // The path is the real server's.
+    // kube-apiserver also reports the path `spec.strategy.strategy`.
     if (strategy.includes('/')) at.check('strategy.strategy', strategy, qualifiedName);
     else at.check('strategy.strategy', strategy, optional(oneOf(known)));
     if (text(spec, 'preferredHolder') !== '' && strategy === '')
@@ -22,7 +22,9 @@ const spec = facts(
 );
 
 export const lease: Kind = {
-  columns: withNameAndAge(column('Holder', 'Who holds the lease.', 'spec.holderIdentity')),
+  columns: withNameAndAge(
+    column('Holder', 'Identity of the current holder.', 'spec.holderIdentity'),
+  ),
 
   validate: against({ spec }),
   allowCreateOnUpdate: true,

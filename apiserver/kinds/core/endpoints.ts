@@ -1,11 +1,25 @@
-// Endpoints: addresses and ports behind a service, in subsets that share ports.
+// Strategy for Endpoints, the addresses behind a Service, grouped into subsets that share ports.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, someOf, textAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults, each, whenEmpty } from '../validation/defaults.js';
-import { against, type Fact, facts, given, list, optional, required } from '../validation/validators.js';
+import {
+  against,
+  type Fact,
+  facts,
+  given,
+  list,
+  optional,
+  required,
+} from '../validation/validators.js';
 import { children, isEmpty } from '../validation/field-accessors.js';
-import { dnsLabel, ip, portNumber, qualifiedName, subdomain } from '../validation/value-validators.js';
+import {
+  dnsLabel,
+  ip,
+  portNumber,
+  qualifiedName,
+  subdomain,
+} from '../validation/value-validators.js';
 import { notSpecial } from './service/special-addresses.js';
 
 const address = facts(
@@ -13,7 +27,7 @@ const address = facts(
   { ip: notSpecial },
 );
 
-/** Ports have names where there are several. */
+/** A port name is required if the subset has more than one port. */
 const portsWith = (name: Fact): Fact =>
   list({ name, port: portNumber, appProtocol: given(qualifiedName) });
 const onlyPort = portsWith(optional(dnsLabel));
@@ -38,7 +52,7 @@ const joinHostPort = (host: string, port: string): string =>
 
 const shownMax = 3;
 
-/** Each address with each port may be millions: so many are made as are shown. */
+/** There can be millions of address and port pairs, so only the displayed ones are formatted. */
 function endpointAddresses(endpoints: JsonObject): string {
   const subsets = children(endpoints, 'subsets');
   const first: string[] = [];

@@ -1,4 +1,4 @@
-// LimitRange: min <= defaultRequest <= default <= max, per resource and type.
+// Strategy for LimitRange. For each resource and type, min <= defaultRequest <= default <= max.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { compareQuantities, formatQuantity, type Quantity } from '../../apimachinery/quantity.js';
 import type { Kind } from '../kind.js';
@@ -15,7 +15,10 @@ import { qualifiedName, textThat } from '../validation/value-validators.js';
 const lists = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
 type List = (typeof lists)[number];
 
-/** Containers are given their defaults from the other lists; no list is made empty. */
+/**
+ * For a Container limit, fills `default` from `max`, and `defaultRequest` from `default` and `min`.
+ * Empty lists are omitted.
+ */
 function fillContainerLists(limit: JsonObject): void {
   if (text(limit, 'type') !== 'Container') return;
   const limits = addMissing({ ...child(limit, 'default') }, child(limit, 'max'));
@@ -36,7 +39,7 @@ const limitType = inTurn(
   ),
 );
 
-/** Pods have no defaults: their containers have. */
+/** Defaults apply to containers, so a limit of type Pod cannot have them. */
 const isMisplaced = (list: List, type: string): boolean =>
   type === 'Pod' && (list === 'default' || list === 'defaultRequest');
 
@@ -60,7 +63,10 @@ const storageLimited: Rule = (limit, at) => {
     );
 };
 
-/** smaller, larger, the list whose field is blamed, the one whose value is shown, words. */
+/**
+ * Ordering constraints. Each entry has the smaller list, the larger list, the list to report the
+ * error on, the list whose value is reported, and the names of the first two in the message.
+ */
 const orders: readonly [List, List, List, List, string, string][] = [
   ['min', 'max', 'min', 'min', 'min', 'max'],
   ['min', 'defaultRequest', 'defaultRequest', 'defaultRequest', 'min', 'default request'],
@@ -125,7 +131,7 @@ function checkRatio(
 
 const limit = facts({ type: [limitType, unique] }, checkNames, storageLimited, checkOrders);
 
-/** Alone among the kinds it need not be named. */
+/** Generates a UUID as the name if there is none. No other kind may be created without a name. */
 function nameIt({ metadata }: KubeObject, { random }: StrategyContext): void {
   const digit = (): string => Math.floor(random() * 16).toString(16);
   if (metadata.generateName === undefined)

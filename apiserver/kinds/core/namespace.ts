@@ -1,4 +1,5 @@
-// Namespace: labelled with its own name, held by the `kubernetes` finalizer until its content is gone.
+// Strategy for Namespace. Each namespace is labeled with its name, and the `kubernetes` finalizer
+// blocks its removal until its contents are deleted.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -11,7 +12,9 @@ import { qualifiedName, textThat } from '../validation/value-validators.js';
 const nameLabel = 'kubernetes.io/metadata.name';
 const finalizer = 'kubernetes';
 
-/** A generated name is not known yet when defaults are filled in; validation runs after it is. */
+/**
+ * Also called from `prepareForCreate`, because a generated name is not yet known during defaulting.
+ */
 function labelWithName({ metadata }: KubeObject): void {
   const { name = '' } = metadata;
   if (name !== '') metadata.labels = { ...metadata.labels, [nameLabel]: name };
@@ -27,7 +30,7 @@ function prepareForCreate(namespace: KubeObject): void {
 
 const statusDefaults = defaults({ status: always({ phase: whenEmpty('Active') }) });
 
-/** spec.finalizers are written through /finalize only. */
+/** `spec.finalizers` can be changed only through /finalize. */
 function prepareForUpdate(namespace: KubeObject, old: KubeObject): void {
   keepStatus(namespace, old);
   const spec: JsonObject = ensure(namespace, 'spec');
@@ -44,7 +47,10 @@ const finalizerName = all(
   ),
 );
 
-/** What /finalize takes: one that no controller could take away would keep the namespace for ever. */
+/**
+ * Validates an update to /finalize. A finalizer that no controller removes would block deletion
+ * forever.
+ */
 export const finalizerErrors = against({ spec: { finalizers: list(finalizerName) } });
 
 const checkPhase: Rule = (namespace, at) => {

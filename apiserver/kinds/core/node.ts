@@ -1,5 +1,5 @@
-// Node: taints, pod CIDRs, and resources that are quantities of the right kind. Its status may come with it:
-// kubelets register with one.
+// Strategy for Node. Unlike most kinds, it keeps its status on create, because kubelets register
+// with one.
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { quote } from '../../apimachinery/api-error.js';
 import { isLabelValue } from '../../apimachinery/validation/names.js';
@@ -27,7 +27,15 @@ import {
   type Rule,
   unique,
 } from '../validation/validators.js';
-import { asText, child, children, flag, sameMeaning, text, texts } from '../validation/field-accessors.js';
+import {
+  asText,
+  child,
+  children,
+  flag,
+  sameMeaning,
+  text,
+  texts,
+} from '../validation/field-accessors.js';
 import { canonicalAmounts, quantities } from '../validation/quantities.js';
 import { checkAmount } from '../validation/resource-list.js';
 import { keepStatus } from '../validation/status.js';
@@ -36,7 +44,7 @@ import { familyOf } from '../networking/service-cidr.js';
 
 const nodeDefaults = defaults({
   spec: always({
-    // The singular is the first of the list, for old clients.
+    // `podCIDR` mirrors the first entry of `podCIDRs` for old clients.
     podCIDRs: (cidrs, { podCIDR }) =>
       asText(podCIDR) === '' || (Array.isArray(cidrs) && cidrs[0] === podCIDR)
         ? cidrs
@@ -86,7 +94,7 @@ const checkQuantities: Rule = (status, at) => {
 const featureShape = /^[A-Z][a-zA-Z0-9]*(?:\/[a-zA-Z][a-zA-Z0-9]*)*$/;
 const featureMax = 253;
 
-/** What the kubelet knows how to do, in order. */
+/** Validates `status.declaredFeatures`, the sorted list of features that the kubelet supports. */
 const checkFeatures: Rule = (status, at) => {
   const features = texts(status, 'declaredFeatures');
   at.each('declaredFeatures', features, (feature, at, index) => {
@@ -108,7 +116,7 @@ const checkFeatures: Rule = (status, at) => {
 
 const nodeFacts = facts(
   (node, at) => {
-    // The path is the real server's.
+    // kube-apiserver also reports taint errors under `metadata.taints`.
     at.check('metadata.taints', child(node, 'spec')?.['taints'], taints);
   },
   { status: facts(checkQuantities, checkFeatures), spec: { podCIDRs: podCidrs } },
@@ -185,14 +193,14 @@ export const node: Kind = {
   kubernetesPath: 'minions',
   columns: [
     nameColumn,
-    column('Status', 'Whether the node is ready and takes pods.', nodeStatus),
+    column('Status', 'Whether the node is ready and schedulable.', nodeStatus),
     column('Roles', 'Roles of the node, from its labels.', nodeRoles),
     ageColumn,
     column('Version', 'Version of the kubelet.', 'status.nodeInfo.kubeletVersion'),
     wide('Internal-IP', 'Address inside the cluster network.', nodeAddress('InternalIP')),
     wide('External-IP', 'Address reachable from outside.', nodeAddress('ExternalIP')),
     wide('OS-Image', 'Operating system of the node.', nodeInfo('osImage')),
-    wide('Kernel-Version', 'Kernel of the node, and what it was built for.', kernelText),
+    wide('Kernel-Version', 'Kernel version and architecture of the node.', kernelText),
     wide(
       'Container-Runtime',
       'Runtime that runs the containers.',

@@ -1,4 +1,4 @@
-// PersistentVolume: one source, a capacity, and a source that never changes.
+// Strategy for PersistentVolume (PV). A PV has exactly one volume source, which is immutable.
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { column, pairOf, textOf, wide, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -24,7 +24,15 @@ import {
   struct,
   unchanged,
 } from '../validation/validators.js';
-import { child, ensure, isSet, sameMeaning, text, texts, withFieldsOf } from '../validation/field-accessors.js';
+import {
+  child,
+  ensure,
+  isSet,
+  sameMeaning,
+  text,
+  texts,
+  withFieldsOf,
+} from '../validation/field-accessors.js';
 import { canonicalAmounts } from '../validation/quantities.js';
 import { volumeWarnings } from '../validation/deprecation-warnings.js';
 import { keepStatus } from '../validation/status.js';
@@ -33,7 +41,7 @@ import { csiDriverName, subdomain } from '../validation/value-validators.js';
 const inNamespace = facts({ name: required(), namespace: required() });
 const { cinder, storageos } = sourcesWithSecret(inNamespace);
 
-/** In the order in which the server looks for a source. */
+/** Listed in the order in which kube-apiserver checks them. */
 const sources = {
   hostPath: shared.hostPath,
   gcePersistentDisk: shared.gcePersistentDisk,
@@ -136,7 +144,7 @@ const checkUpdate: Rule<KubeObject> = (volume, at) => {
     );
 };
 
-/** When the phase began, unless whoever writes it knows better. */
+/** Maintains `status.lastPhaseTransitionTime`, unless the client sets a new value itself. */
 function stampPhase(volume: KubeObject, old: KubeObject, { now }: StrategyContext): void {
   const field = 'lastPhaseTransitionTime';
   const status = ensure(volume, 'status');
@@ -157,7 +165,7 @@ export const persistentVolume: Kind = {
     ),
     column(
       'Reclaim Policy',
-      'What happens when its claim goes.',
+      'What happens to the volume when its claim is deleted.',
       'spec.persistentVolumeReclaimPolicy',
     ),
     column('Status', 'Phase of the volume.', phaseOf),

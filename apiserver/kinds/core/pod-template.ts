@@ -1,4 +1,4 @@
-// PodTemplate: kept for others to use; nothing makes pods of it.
+// Strategy for PodTemplate. No built-in controller creates Pods from it.
 import { column, labelsOf, nameColumn, podTemplateColumns } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { templateDefaults } from './pod/defaults.js';

@@ -1,4 +1,4 @@
-// EndpointSlice: many addresses of one type.
+// Strategy for EndpointSlice.
 import { ownValue } from '../../apimachinery/json/json.js';
 import { isIpv4, isIpv6 } from '../../apimachinery/ip.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
@@ -42,7 +42,7 @@ const byType: Readonly<Record<string, Fact>> = {
   IPv6: ofFamily(format(isIpv6)),
 };
 
-/** In the scope of the slice's type of addresses. */
+/** The scope is the slice's `addressType`. */
 const address: Fact<string> = (value, at) => {
   (ownValue(byType, at.scope) ?? anyIp)(value, at);
 };

@@ -1,7 +1,15 @@
-// What several kinds of devices have in common. How drivers name what they tell of a device: `memory`, or `example.com/memory` for what
-// several drivers tell.
+// Validators shared by the Dynamic Resource Allocation (DRA) kinds: attribute and capacity names,
+// pool names and binding conditions.
 import { isCIdentifier } from '../../apimachinery/validation/names.js';
-import { all, type Fact, facts, list, required, type Rule, unique } from '../validation/validators.js';
+import {
+  all,
+  type Fact,
+  facts,
+  list,
+  required,
+  type Rule,
+  unique,
+} from '../validation/validators.js';
 import { asText, isEmpty, texts } from '../validation/field-accessors.js';
 import {
   bytesMax,
@@ -14,6 +22,10 @@ import {
 
 const shortName = all(bytesMax(32), format(isCIdentifier));
 
+/**
+ * Validates an attribute or capacity name: `memory` if it is specific to the driver, or
+ * `example.com/memory` if several drivers share it.
+ */
 export const deviceFact: Fact = (value, at) => {
   const text = asText(value);
   if (text === '') {
@@ -23,14 +35,17 @@ export const deviceFact: Fact = (value, at) => {
   const parts = text.split('/');
   const [name = '', domain] = parts.reverse();
   if (domain === '') at.required('', 'the domain must not be empty');
-  // It has the form of a CSI driver's name, in any case.
+  // The domain has the format of a CSI driver name and is case-insensitive.
   else if (domain !== undefined) csiDriverName(domain, at);
   if (name === '') at.required('', 'the name must not be empty');
-  // A real API server does not look at a name behind two slashes.
+  // kube-apiserver does not validate the name if there is more than one slash.
   else if (parts.length <= 2) shortName(name, at);
 };
 
-/** Subdomains between slashes: a driver may put the node's name before that of one of its pools. */
+/**
+ * A pool name consists of DNS subdomains separated by slashes, so that a driver can prefix it with
+ * the node name.
+ */
 export const poolName: Fact = required(bytesMax(253), (name, at) => {
   for (const part of asText(name).split('/')) subdomain(part, at);
 });
@@ -52,7 +67,10 @@ const checkConditions: Rule = (device, at) => {
       at.invalid(field, null, `${field} are required to use ${other}`);
 };
 
-/** What a Pod waits for that got the device, and what makes it give up. */
+/**
+ * Validates the conditions that a Pod waits for before it is bound, and those that fail the
+ * binding.
+ */
 export const bindingConditions = facts(
   { bindingConditions: conditions, bindingFailureConditions: conditions },
   checkConditions,

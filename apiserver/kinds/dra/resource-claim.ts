@@ -1,7 +1,14 @@
-// Who needs devices, and which ones: DeviceClass, ResourceClaim, ResourceClaimTemplate. Which there are: resource-slice.ts.
+// Strategies for the DRA kinds that request devices: DeviceClass, ResourceClaim and
+// ResourceClaimTemplate.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
-import { checkClaimStatus, forgetTaken, opaque, someOfNames, namesIn } from './resource-claim-status.js';
+import {
+  checkClaimStatus,
+  forgetTaken,
+  opaque,
+  someOfNames,
+  namesIn,
+} from './resource-claim-status.js';
 import { deviceFact } from './device-attributes.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
@@ -45,7 +52,7 @@ function claimState(claim: JsonObject): string {
 }
 
 const tolerations = each({ operator: whenEmpty('Equal') });
-/** Of a request, or of one of those of which any will do. */
+/** Defaults shared by exact requests and `firstAvailable` subrequests. */
 const requestDefaults = {
   allocationMode: whenEmpty('ExactCount'),
   count: when(({ allocationMode }) => allocationMode === 'ExactCount', whenEmpty(1)),
@@ -103,14 +110,14 @@ const checkAttribute: Rule = (constraint, at) => {
       'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
     );
 };
-/** Of several drivers: one of them cannot say for the others what a name means. */
+/** A constraint can span several drivers, so its attribute name must include a domain. */
 const attribute: Fact = (value, at) => {
   const name = asText(value);
   if (name !== '' && !name.includes('/')) at.invalid('', name, 'must include a domain');
   else deviceFact(name, at);
 };
 
-/** Constraints and configurations are for all requests, or for those that they name. */
+/** Validates constraints and configurations, which apply to all requests or to those they name. */
 const checkNamed: Rule = (devices, at) => {
   const known = someOfNames(namesIn(devices));
   const constraint = facts(
@@ -162,7 +169,7 @@ export const resourceClaim: Kind = {
 
   ...withStatus(),
   validate: against({ spec: claimSpec }),
-  // What was asked for stays: admission looks at it when the claim is made.
+  // The spec is immutable, because admission checks it only when the claim is created.
   validateUpdate: immutable('spec'),
   prepareForStatusUpdate: forgetTaken,
   validateStatusUpdate: checkClaimStatus,

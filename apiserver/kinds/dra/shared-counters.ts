@@ -1,4 +1,5 @@
-// What devices share: counters of what there is in all, and a capacity of which each user takes a part.
+// Validates DRA device sharing: shared counter sets and the request policies of consumable
+// capacity.
 import {
   addQuantities,
   compareQuantities,
@@ -45,7 +46,7 @@ export const consumesCounters = [
 const amount = (value: Quantity): string => formatQuantity(value);
 const isMore = (a: Quantity, b: Quantity): boolean => compareQuantities(a, b) > 0;
 
-/** Which parts of `whole` one may ask for. */
+/** Validates a request policy against the device's total capacity. */
 const policyFor = (whole: Quantity): Fact =>
   facts((policy, at) => {
     const hasValues = !isEmpty(policy['validValues']);
@@ -124,7 +125,7 @@ const rangeFor = (whole: Quantity, usual: Quantity): Fact =>
         );
   });
 
-/** Only what several may have at a time has parts. */
+/** Validates request policies, which are allowed only with `allowMultipleAllocations`. */
 export const checkPolicies: Rule = (device, at) => {
   for (const [name, capacity] of Object.entries(child(device, 'capacity') ?? {})) {
     if (!isJsonObject(capacity) || !isSet(capacity, 'requestPolicy')) continue;

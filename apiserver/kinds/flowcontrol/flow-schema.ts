@@ -1,4 +1,5 @@
-// FlowSchema: which requests go to which priority level.
+// Strategy for FlowSchema, which assigns requests to an API Priority and Fairness (APF) priority
+// level.
 import { notSupported } from '../../apimachinery/validation/field-error.js';
 import {
   ageColumn,
@@ -22,10 +23,25 @@ import {
   type Rule,
   struct,
 } from '../validation/validators.js';
-import { asText, flag, integer, isEmpty, isSet, text, texts } from '../validation/field-accessors.js';
+import {
+  asText,
+  flag,
+  integer,
+  isEmpty,
+  isSet,
+  text,
+  texts,
+} from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { fixedSpec } from './bootstrap-config.js';
-import { atLeast, atMost, dnsLabel, oneOf, starAlone, subdomain } from '../validation/value-validators.js';
+import {
+  atLeast,
+  atMost,
+  dnsLabel,
+  oneOf,
+  starAlone,
+  subdomain,
+} from '../validation/value-validators.js';
 
 const verbs = [
   'create',
@@ -74,7 +90,10 @@ const resourceRule = facts(
   },
 );
 
-/** What an answer says of a path: the first that is found in it. `*` alone means every path. */
+/**
+ * Patterns of invalid non-resource URLs, with their error messages. Only the first match is
+ * reported. A lone `*` is valid and matches every path.
+ */
 const pathFaults: readonly (readonly [found: RegExp, why: string])[] = [
   [/^$/, 'must not be empty'],
   [/^[^/]/, 'must start with slash'],
@@ -97,7 +116,7 @@ const urlRule = facts(ruleVerbs, {
   ),
 });
 
-/** A subject has the field of its kind, and no other. */
+/** Maps each subject kind to its field. A subject must set that field and no other. */
 const subjectKinds: Readonly<Record<string, readonly [field: string, type: Fact]>> = {
   ServiceAccount: [
     'serviceAccount',
@@ -172,7 +191,7 @@ export const flowSchema: Kind = {
     column('MatchingPrecedence', 'Lower is tried first.', numberOf('spec.matchingPrecedence')),
     column(
       'DistinguisherMethod',
-      'What tells its flows apart.',
+      'How requests are divided into flows.',
       textOf('spec.distinguisherMethod.type', '<none>'),
     ),
     ageColumn,

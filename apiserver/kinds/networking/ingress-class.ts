@@ -1,4 +1,4 @@
-// IngressClass: which controller handles an Ingress, and with which settings.
+// Strategy for IngressClass, which names an Ingress controller and its parameters.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, objectAt, textAt, withNameAndAge } from '../columns/cells.js';
 import { reference } from './ingress.js';
@@ -28,7 +28,7 @@ function classParameters(ingressClass: JsonObject): string {
   return `${group === '' ? kind : `${kind}.${group}`}/${textAt(reference, 'name')}`;
 }
 
-/** One that is taken away shows as the empty text it is. */
+/** Rejects changes to `spec.controller`. A removed value is reported as '' rather than null. */
 const controllerKept = againstOld((ingressClass, at) => {
   const controllerOf = (object: JsonObject): string => text(object, 'spec', 'controller');
   const controller = controllerOf(ingressClass);

@@ -1,4 +1,4 @@
-// Ingress: hosts and paths, each with the service or resource that answers.
+// Strategy for Ingress, which routes hosts and paths to Service or resource backends.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isHttpPath, isWildcardDns1123Subdomain } from '../../apimachinery/validation/names.js';
 import { column, textOf, withNameAndAge } from '../columns/cells.js';
@@ -28,18 +28,25 @@ import {
   textMap,
 } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
-import { dnsLabel, format, pathSegment, portName, portNumber, subdomain } from '../validation/value-validators.js';
+import {
+  dnsLabel,
+  format,
+  pathSegment,
+  portName,
+  portNumber,
+  subdomain,
+} from '../validation/value-validators.js';
 import { balancerAddresses } from '../core/service/columns.js';
 import { loadBalancerIngress, notIp } from '../core/service/load-balancer.js';
 
-/** To an object of some group. */
+/** Validates a TypedLocalObjectReference. */
 export const reference = facts({
   apiGroup: given(subdomain),
   kind: required(pathSegment),
   name: required(pathSegment),
 });
 
-/** A port has a number or a name; the errors point at the whole backend. */
+/** Requires either a port name or a port number. Errors are reported on the backend. */
 const onePort: Rule = above(1, (service, at) => {
   const port = child(service, 'port');
   const isNamed = text(port, 'name') !== '';
@@ -111,7 +118,7 @@ const classAnnotation = 'kubernetes.io/ingress.class';
 
 const hostsMax = 3;
 
-/** `a,b,c + 2 more...`: how many more there are is said of the rules, with a host or without. */
+/** Formats hosts as `a,b,c + 2 more...`. The remainder counts rules, with or without a host. */
 function hostsText(ingress: JsonObject): string {
   const rules = children(ingress, 'spec', 'rules');
   const hosts: string[] = [];

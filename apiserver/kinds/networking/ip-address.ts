@@ -1,10 +1,24 @@
-// IPAddress: an address in use, named after itself.
+// Strategy for IPAddress, which records an allocated IP. The object's name is the address.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, nameColumn, objectAt, textAt } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
-import { against, facts, immutable, optional, present, required, struct } from '../validation/validators.js';
+import {
+  against,
+  facts,
+  immutable,
+  optional,
+  present,
+  required,
+  struct,
+} from '../validation/validators.js';
 import { isSet } from '../validation/field-accessors.js';
-import { canonicalIp, dnsLabel, ip, pathSegment, subdomain } from '../validation/value-validators.js';
+import {
+  canonicalIp,
+  dnsLabel,
+  ip,
+  pathSegment,
+  subdomain,
+} from '../validation/value-validators.js';
 
 const parent = facts({
   group: optional(subdomain),
@@ -37,7 +51,7 @@ export const ipAddress: Kind = {
 
   name: 'path-segment',
   validate: against(address),
-  // One address, one name: else two could own it.
+  // The name must be canonical, or two objects could own the same address.
   validateCreate: against({ metadata: { name: canonicalIp } }),
   validateUpdate: immutable('spec.parentRef'),
 };

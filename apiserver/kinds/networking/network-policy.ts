@@ -1,11 +1,18 @@
-// NetworkPolicy: who may talk to the selected pods, and to whom they may.
+// Strategy for NetworkPolicy.
 import { cidrContains, parseCidr } from '../../apimachinery/ip.js';
 import { column, selectorOf, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { always, defaults, each, whenEmpty } from '../validation/defaults.js';
 import { against, facts, given, list, required } from '../validation/validators.js';
 import { children, isSet, optionalInteger, text, texts } from '../validation/field-accessors.js';
-import { labelSelector, listThat, oneOf, cidr, portName, portNumber } from '../validation/value-validators.js';
+import {
+  labelSelector,
+  listThat,
+  oneOf,
+  cidr,
+  portName,
+  portNumber,
+} from '../validation/value-validators.js';
 
 const port = facts({ protocol: given(oneOf('TCP', 'UDP', 'SCTP')) }, (port, at) => {
   const number = port['port'];
@@ -56,7 +63,7 @@ export const networkPolicy: Kind = {
   shortNames: ['netpol'],
   hasGeneration: true,
   columns: withNameAndAge(
-    column('Pod-Selector', 'Which pods the policy is for.', selectorOf('spec.podSelector')),
+    column('Pod-Selector', 'Pods that the policy applies to.', selectorOf('spec.podSelector')),
   ),
   applyDefaults: defaults({
     spec: always({

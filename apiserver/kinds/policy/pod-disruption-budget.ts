@@ -1,4 +1,4 @@
-// PodDisruptionBudget: how many pods must stay, or may go, never both.
+// Strategy for PodDisruptionBudget, which may set `minAvailable` or `maxUnavailable` but not both.
 import { atMostAll, countOrPercent } from '../validation/int-or-percent.js';
 import { column, integerColumn, textOf, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';

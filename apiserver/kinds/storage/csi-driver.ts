@@ -1,11 +1,27 @@
-// CSIDriver: what a storage driver wants of the cluster; named as the driver registers.
+// Strategy for CSIDriver, which is named after the CSI driver that it describes.
 import { equalJson } from '../../apimachinery/json/json.js';
 import { column, textAt, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
 import { always, defaults, whenEmpty } from '../validation/defaults.js';
-import { against, atList, facts, given, immutable, list, unique } from '../validation/validators.js';
-import { child, children, flag, isEmpty, isSet, sameMeaning, texts } from '../validation/field-accessors.js';
+import {
+  against,
+  atList,
+  facts,
+  given,
+  immutable,
+  list,
+  unique,
+} from '../validation/validators.js';
+import {
+  child,
+  children,
+  flag,
+  isEmpty,
+  isSet,
+  sameMeaning,
+  texts,
+} from '../validation/field-accessors.js';
 import { atLeast, atMost, csiDriverName, oneOf } from '../validation/value-validators.js';
 
 const driver = facts(
@@ -49,17 +65,21 @@ export const csiDriver: Kind = {
   returnsDeletedObject: true,
   columns: withNameAndAge(
     yesNo('AttachRequired', 'Whether volumes are attached first.', 'attachRequired', true),
-    yesNo('PodInfoOnMount', 'Whether mounts are told about the pod.', 'podInfoOnMount'),
+    yesNo('PodInfoOnMount', 'Whether pod information is passed on mount.', 'podInfoOnMount'),
     yesNo('StorageCapacity', 'Whether capacity is reported.', 'storageCapacity'),
-    column('TokenRequests', 'Audiences of the tokens it gets.', (item) =>
+    column('TokenRequests', 'Audiences of the requested ServiceAccount tokens.', (item) =>
       isSet(item, 'spec', 'tokenRequests')
         ? children(item, 'spec', 'tokenRequests')
             .map((request) => textAt(request, 'audience'))
             .join(',')
         : '<unset>',
     ),
-    yesNo('RequiresRepublish', 'Whether mounts are renewed.', 'requiresRepublish'),
-    column('Modes', 'Life cycles its volumes support.', (item) => {
+    yesNo(
+      'RequiresRepublish',
+      'Whether volumes are republished periodically.',
+      'requiresRepublish',
+    ),
+    column('Modes', 'Supported volume lifecycle modes.', (item) => {
       const modes = texts(item, 'spec', 'volumeLifecycleModes');
       return modes.length === 0 ? '<none>' : modes.join(',');
     }),
@@ -81,7 +101,7 @@ export const csiDriver: Kind = {
     ['spec.attachRequired', 'spec.attachedRequired'],
     'spec.volumeLifecycleModes',
   ),
-  /** Its changes are counted, but a new one has no generation yet. */
+  /** Spec changes increment the generation, but a newly created CSIDriver has none. */
   prepareForUpdate: (next, old) => {
     const { generation = 0 } = old.metadata;
     if (!equalJson(next['spec'], old['spec'])) next.metadata.generation = generation + 1;

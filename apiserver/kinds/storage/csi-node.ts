@@ -1,4 +1,4 @@
-// CSINode: the drivers on a node.
+// Strategy for CSINode, which lists the CSI drivers installed on a node.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { countOf, integerColumn, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -14,14 +14,19 @@ import {
   unique,
 } from '../validation/validators.js';
 import { children, sameMeaning, text, texts } from '../validation/field-accessors.js';
-import { csiDriverName, notNegative, qualifiedName, textThat } from '../validation/value-validators.js';
+import {
+  csiDriverName,
+  notNegative,
+  qualifiedName,
+  textThat,
+} from '../validation/value-validators.js';
 
 const driver = facts(
   {
     name: [csiDriverName, unique],
     nodeID: [required(), textThat((id) => id.length <= 256, 'must be 256 characters or less')],
     allocatable: { count: given(notNegative) },
-    // The errors point at the driver.
+    // Errors are reported on the driver entry, not on the key.
     topologyKeys: list(above(2, required(qualifiedName))),
   },
   (driver, at) => {
@@ -33,7 +38,7 @@ const driver = facts(
   },
 );
 
-/** Drivers come and go, and may take more volumes than before. */
+/** Drivers may be added or removed, but only `allocatable` may change in an existing entry. */
 const checkDriversKept: Rule<KubeObject> = (node, at) => {
   const driversOf = (object: JsonObject) => children(object, 'spec', 'drivers');
   const before = new Map(driversOf(at.scope).map((driver) => [text(driver, 'name'), driver]));

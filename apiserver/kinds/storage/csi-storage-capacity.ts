@@ -1,4 +1,4 @@
-// CSIStorageCapacity: how much room a storage class has in a part of the cluster.
+// Strategy for CSIStorageCapacity, the capacity of a StorageClass in one topology segment.
 import type { Kind } from '../kind.js';
 import { defaults } from '../validation/defaults.js';
 import { against, facts, immutable } from '../validation/validators.js';

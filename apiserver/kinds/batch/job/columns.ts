@@ -1,4 +1,4 @@
-// Cells of a Job: its state in one word, its progress, its duration.
+// Formats the Status, Completions and Duration columns of a Job.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { conditionOf, textAt } from '../../columns/cells.js';
 import { humanDuration } from '../../columns/duration.js';

@@ -1,8 +1,9 @@
-// Indexes of an indexed Job as a text, such as `0-2,4`: which have succeeded or failed, or are to succeed.
+// Parses the index lists of an Indexed Job, such as `0-2,4`. They appear in `completedIndexes`,
+// `failedIndexes` and success policies.
 
 export type Interval = readonly [first: number, last: number];
 
-/** All of them, in rising order; or what is wrong with the text. */
+/** Returns the intervals in ascending order, or an error message if the list is invalid. */
 export function intervalsOf(indexes: string, completions: number): readonly Interval[] | string {
   const intervals: Interval[] = [];
   if (indexes === '') return intervals;
@@ -36,7 +37,7 @@ const disorder = (previous: number, current: number): string =>
 export const countOf = (intervals: readonly Interval[]): number =>
   intervals.reduce((sum, [first, last]) => sum + last - first + 1, 0);
 
-/** The first index that is in both; each is in rising order. */
+/** Returns the first index that is in both lists. Both must be in ascending order. */
 export function firstShared(
   one: readonly Interval[],
   other: readonly Interval[],

@@ -1,6 +1,14 @@
-// What the end of single pods means for a job: podFailurePolicy (KEP-3329) and successPolicy (KEP-3998).
+// Validates a Job's `podFailurePolicy` (KEP-3329) and `successPolicy` (KEP-3998).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { type Fact, facts, given, list, required, type Rule, unique } from '../../validation/validators.js';
+import {
+  type Fact,
+  facts,
+  given,
+  list,
+  required,
+  type Rule,
+  unique,
+} from '../../validation/validators.js';
 import {
   asText,
   child,
@@ -14,7 +22,7 @@ import {
 import { itemsMax, notNegative, oneOf, qualifiedName } from '../../validation/value-validators.js';
 import { countOf, intervalsOf } from './indexes.js';
 
-/** What the policies of a job refer to. */
+/** The parts of the Job that its policies refer to. */
 interface JobScope {
   readonly spec: JsonObject;
   readonly containers: ReadonlySet<string>;

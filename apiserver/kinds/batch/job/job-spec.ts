@@ -1,11 +1,11 @@
-// JobSpec, of a Job and of a CronJob's template: counts and indexed completion. Read next: job-policies.ts.
+// Validates a JobSpec, in a Job or in the template of a CronJob.
 import { podTemplateSpec } from '../../core/pod/template.js';
 import { dependingOn } from '../../validation/union-validators.js';
 import { facts, given, type Rule } from '../../validation/validators.js';
 import { integer, isSet, optionalInteger, text } from '../../validation/field-accessors.js';
 import { bytesMax, domainPath, notNegative, refused } from '../../validation/value-validators.js';
 import { checkPolicies } from './job-policies.js';
-/** Completion by index: lists of indexes are kept in annotations, so there are limits. */
+/** Indexed Jobs are limited in size, because their lists of indexes are stored in the object. */
 const indexedMax = 100_000;
 const highCompletions = 100_000;
 const highMax = 10_000;

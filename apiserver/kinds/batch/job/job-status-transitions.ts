@@ -1,5 +1,5 @@
-// How a Job's status may go on from what it was: what has been reached is not taken back. Read next: job-status.ts, what
-// holds of it as it is.
+// Validates transitions between the old and new status of a Job. Terminal conditions, counters and
+// timestamps cannot be reverted.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import type { Rule } from '../../validation/validators.js';
 import {
@@ -28,7 +28,7 @@ export const checkProgress: Rule<KubeObject> = (job, at) => {
   for (const type of ['Failed', 'Complete', 'FailureTarget'] as const)
     if (isLost(type))
       at.wrong('status.conditions', `cannot disable the terminal ${type}=True condition`);
-  // An indexed Job may shrink.
+  // An elastic Indexed Job can scale down, which may lower `succeeded`.
   const mayShrink =
     text(spec, 'completionMode') === 'Indexed' &&
     optionalInteger(spec, 'completions') === optionalInteger(spec, 'parallelism');

@@ -1,6 +1,8 @@
-// What may be said of a Job's progress (KEP-4368): whoever reads a finished Job may rely on its times, counters and
-// conditions, whichever controller wrote them. A rule speaks when something that it is about has changed: what a newer
-// spec has made wrong, or was stored without the rule, does not stop other changes.
+// Validates a Job's status (KEP-4368), so that clients can rely on the times, counters and
+// conditions of a finished Job regardless of which controller wrote them.
+//
+// Most rules run only if one of their inputs changed. A status that predates a rule, or that a spec
+// change made invalid, therefore does not block unrelated updates.
 import type { FieldError } from '../../../apimachinery/validation/field-error.js';
 import type { Json, JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { againstOld, type Rule } from '../../validation/validators.js';
@@ -21,7 +23,7 @@ import { checkProgress, holds, statusOf, type Condition } from './job-status-tra
 const isFinished = (status: JsonObject): boolean =>
   holds(status, 'Complete') || holds(status, 'Failed');
 
-/** What a rule is about: fields of the status, or these. */
+/** Derived values that can trigger a rule, in addition to the status fields. */
 const subjects: Readonly<Record<string, (status: JsonObject) => boolean>> = {
   isFinished,
   isComplete: (status) => holds(status, 'Complete'),
@@ -31,11 +33,13 @@ const subjects: Readonly<Record<string, (status: JsonObject) => boolean>> = {
 };
 
 interface StatusRule {
-  /** Asked when one of these has changed; none: always. */
+  /** The rule runs if one of these inputs changed. An empty list means that it always runs. */
   readonly about: readonly string[];
-  /** Shown with its value, but for `conditions`. One that is absent is required. */
+  /**
+   * The field to report, with its value unless it is `conditions`. If unset, the error is Required.
+   */
   readonly field: string;
-  /** Why it is wrong. */
+  /** Returns an error message if the status violates the rule. */
   readonly wrong: (status: JsonObject, spec: JsonObject) => string | false | undefined;
 }
 
@@ -73,13 +77,13 @@ const wellFormed = (field: string): StatusRule => ({
   },
 });
 
-/** Without completions there is nothing to compare indexes with. */
+/** Returns undefined without `spec.completions`, because indexes cannot be range-checked then. */
 const intervalsIn = (status: JsonObject, field: string, spec: JsonObject) =>
   isSet(spec, 'completions')
     ? intervalsOf(text(status, field), integer(spec, 'completions'))
     : undefined;
 
-/** Suspended with nothing to do, a Job is complete without having started. */
+/** A suspended Job with zero completions completes without starting. */
 const neverStarts = (spec: JsonObject): boolean =>
   flag(spec, 'suspend') && optionalInteger(spec, 'completions') === 0;
 

@@ -1,4 +1,5 @@
-// Job: the selector is made from the Job's uid, so that no two Jobs ever share pods.
+// Strategy for Job. The selector is generated from the Job's UID, so that two Jobs never select the
+// same Pods.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { isDns1123Label } from '../../../apimachinery/validation/names.js';
 import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.js';
@@ -38,14 +39,14 @@ import { checkJobStatus } from './job-status.js';
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
-/** What the labels were called before 1.27; controllers still read them. */
+/** The unprefixed labels that predate Kubernetes 1.27. Controllers still read them. */
 const oldUidLabel = 'controller-uid';
 const oldNameLabel = 'job-name';
 
 const backoffLimit = 6;
 const int32Max = 2 ** 31 - 1;
 
-/** Of a JobSpec, also inside a CronJob. */
+/** Defaults for a JobSpec that also apply inside a CronJob. */
 export const jobTemplateDefaults = defaults({
   podFailurePolicy: defaults({
     rules: each({ onPodConditions: each({ status: whenEmpty('True') }) }),
@@ -56,7 +57,7 @@ export const jobTemplateDefaults = defaults({
 const jobDefaults = defaults({
   spec: always(
     {
-      // One pod, unless a number of either is given.
+      // `completions` defaults to 1 only if `parallelism` is unset too.
       completions: when((spec) => !isSet(spec, 'parallelism'), 1),
       parallelism: 1,
       backoffLimit: (limit, spec) =>
@@ -77,9 +78,10 @@ function prepareForCreate(job: KubeObject): void {
   if (flag(spec, 'manualSelector')) return;
   const { uid = '' } = job.metadata;
   const template = ensure(ensure(spec, 'template'), 'metadata');
-  // Labels that a Job has from its template are the template's, also those that come now.
+  // If the Job's labels were defaulted from the template, copy them again below so that they
+  // include the generated labels.
   if (sameMeaning(job.metadata.labels, template['labels'])) delete job.metadata.labels;
-  // A label the user set stays, and validation speaks about it.
+  // A label that the user set is not overwritten. Validation reports it if it is wrong.
   template['labels'] = { ...ownLabels(job.metadata), ...textMap(template, 'labels') };
   const selector = ensure(spec, 'selector');
   selector['matchLabels'] = { [uidLabel]: uid, ...textMap(selector, 'matchLabels') };
@@ -109,7 +111,7 @@ const checkGeneratedSelector: Rule = (job, at) => {
     at.invalid('spec.selector', spec['selector'], '`selector` not auto-generated');
 };
 
-/** Pods of an indexed Job are named after it. */
+/** The Pods of an Indexed Job get the hostname `<job name>-<index>`, which must be a DNS label. */
 const checkPodNames: Rule = (job, at) => {
   const spec = child(job, 'spec');
   const completions = integer(spec, 'completions');
@@ -128,7 +130,9 @@ const selectingSpec = facts({ selector: present(labelSelector) }, (spec, at) => 
   if (isSet(spec, 'selector')) checkMatches(spec, at);
 });
 
-/** Indexed Jobs grow and shrink if both numbers move together (KEP-3715). */
+/**
+ * An Indexed Job can be resized by changing `completions` and `parallelism` together (KEP-3715).
+ */
 const checkCompletions: Rule<KubeObject> = (job, at) => {
   const spec = child(job, 'spec');
   if (text(spec, 'completionMode') !== 'Indexed') {
@@ -157,8 +161,9 @@ const checkTemplateKept: Rule<KubeObject> = (job, at) => {
 };
 
 /**
- * Suspended, and no Pod runs: queueing controllers may still say where its pods go (KEP-2926), and what they ask for (KEP-5440). Once it
- * has started, that is so when its controller has told that it is suspended.
+ * Returns true if the Job is suspended and has no active Pods. A queueing controller may then
+ * change its scheduling directives (KEP-2926) and resources (KEP-5440). A Job that has started also
+ * needs the Suspended condition from its controller.
  */
 const mayBeSteered = (old: KubeObject): boolean =>
   flag(old, 'spec', 'suspend') &&
@@ -170,7 +175,10 @@ const isTrue = (job: KubeObject, type: string): boolean =>
     (condition) => text(condition, 'type') === type && text(condition, 'status') === 'True',
   );
 
-/** A copy of a pod's spec, in which the containers ask for what they do in the other one. */
+/**
+ * Returns a copy of a Pod spec whose containers have the resources of their counterparts in
+ * `other`.
+ */
 function withResourcesOf(spec: JsonObject | undefined, other: JsonObject | undefined): JsonObject {
   const copy = { ...spec };
   for (const list of ['containers', 'initContainers']) {
@@ -186,7 +194,7 @@ function withResourcesOf(spec: JsonObject | undefined, other: JsonObject | undef
   return copy;
 }
 
-/** Of a pod template. */
+/** Pod template fields that may change while the Job is suspended. */
 const directives = [
   'metadata.labels',
   'metadata.annotations',
@@ -203,7 +211,7 @@ export const job: Kind = {
     'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning',
   columns: withNameAndAge(
     column('Status', 'State of the job.', jobStatus),
-    column('Completions', 'Pods that succeeded, of those wanted.', jobCompletions),
+    column('Completions', 'Succeeded pods out of the required completions.', jobCompletions),
     column('Duration', 'How long the job has run or took.', jobDuration),
     ...selectingTemplateColumns,
   ),

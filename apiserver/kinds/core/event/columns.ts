@@ -1,5 +1,5 @@
-// What is read of an Event for tables and field selectors. Both shapes are understood, whichever is at hand: core/v1
-// (involvedObject, message, ...) and events.k8s.io/v1 (regarding, note, ...).
+// Table columns and selectable fields for Events. They accept both the core/v1 field names
+// (`involvedObject`, `message`) and the events.k8s.io/v1 names (`regarding`, `note`).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { column, objectAt, textAt, wide } from '../../columns/cells.js';
 import { since } from '../../columns/duration.js';
@@ -53,13 +53,13 @@ function eventCount(event: JsonObject): number {
 export const eventColumns: readonly Column[] = [
   column('Last Seen', 'Time since the event was last seen.', lastSeen),
   column('Type', 'Normal or Warning.', 'type'),
-  column('Reason', 'Why it happened, in one word.', 'reason'),
-  column('Object', 'What the event is about.', eventObject),
+  column('Reason', 'Short, machine-readable reason for the event.', 'reason'),
+  column('Object', 'Object that the event is about.', eventObject),
   wide('Subobject', 'Part of the object the event is about.', (event) =>
     textAt(subject(event), 'fieldPath'),
   ),
-  wide('Source', 'Who reports the event.', eventSource),
-  column('Message', 'What happened.', (event) =>
+  wide('Source', 'Component that reported the event.', eventSource),
+  column('Message', 'Human-readable description of the event.', (event) =>
     (textAt(event, 'message') || textAt(event, 'note')).trim(),
   ),
   wide('First Seen', 'Time since the event was first seen.', firstSeen),
@@ -77,7 +77,10 @@ const referenceFields = [
   'fieldPath',
 ];
 
-/** Selectable fields, but for `source`; both parameters are names of fields. */
+/**
+ * Returns the selectable fields other than `source`. The arguments are the API group's names for
+ * the involved object and reporting controller fields.
+ */
 export const fieldsOf = (
   reference: string,
   reporterName: string,

@@ -1,7 +1,8 @@
-// Event core/v1 (stored) <-> events.k8s.io/v1: the same object under other field names.
+// Converts Events between core/v1 (the storage version) and events.k8s.io/v1, which differ only in
+// field names.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 
-/** [core/v1, events.k8s.io/v1] */
+/** Pairs of a core/v1 field name and its events.k8s.io/v1 equivalent. */
 const names: readonly (readonly [string, string])[] = [
   ['involvedObject', 'regarding'],
   ['message', 'note'],

@@ -1,5 +1,5 @@
-// Event, as core/v1 and as events.k8s.io/v1: old clients may write almost anything, new ones must say who did
-// what when.
+// Strategies for Event in core/v1 and events.k8s.io/v1. Legacy events are barely validated. New
+// ones must specify the reporting controller, action, reason and time.
 import type { Kind } from '../../kind.js';
 import {
   against,
@@ -28,14 +28,14 @@ const charactersMax = (max: number): Fact =>
 
 const word = all(required(), charactersMax(128));
 
-/** The same thing has two names. */
+/** Field names that differ between the two API groups. */
 interface Names {
   readonly object: string;
   readonly controller: string;
   readonly message: string;
 }
 
-/** Old clients leave out `eventTime`, and may write almost anything. */
+/** An event without `eventTime` comes from a legacy client, and only its namespace is checked. */
 function eventRules({ object, controller, message }: Names): Required<Kind>['validate'] {
   const timed = facts({
     [controller]: [required(), qualifiedName],
@@ -61,7 +61,7 @@ const unset: Fact = (_value, at) => {
   at.invalid('', '', 'needs to be unset');
 };
 
-/** What a new event must satisfy when it is written through the new API. */
+/** Additional checks for creating an event through events.k8s.io/v1. */
 const newEvent = facts({
   eventTime: present(),
   type: (type, at) => {
@@ -101,7 +101,7 @@ export const event: Kind = {
   allowCreateOnUpdate: true,
 };
 
-/** The same objects under the field names of events.k8s.io. */
+/** Serves the core/v1 objects under the field names of events.k8s.io/v1. */
 export const renamedEvent: Kind = {
   shortNames: ['ev'],
   columns: eventColumns,

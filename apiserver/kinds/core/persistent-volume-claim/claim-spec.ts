@@ -1,4 +1,5 @@
-// PersistentVolumeClaimSpec, of a claim itself and of a template (a pod's ephemeral volume, a StatefulSet).
+// Validates a PersistentVolumeClaimSpec, in a PVC or in a template (an ephemeral volume or a
+// StatefulSet).
 import {
   type Fact,
   facts,
@@ -68,7 +69,7 @@ export const claimSpec = facts(
   checkSameSource,
 );
 
-/** A claim template has labels and annotations, no other metadata. */
+/** The metadata of a PVC template may contain only labels and annotations. */
 const templateMeta = facts({ annotations, labels }, (meta, at) => {
   for (const [field, value] of Object.entries(meta))
     if (field !== 'labels' && field !== 'annotations' && value !== null && value !== '')

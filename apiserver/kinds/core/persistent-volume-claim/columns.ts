@@ -1,4 +1,4 @@
-// Cells that volumes and claims have in common.
+// Table cells shared by PersistentVolumes and PVCs.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { objectAt, textAt, textOr } from '../../columns/cells.js';
 import { isSet } from '../../validation/field-accessors.js';
@@ -10,7 +10,7 @@ const modeNames: readonly (readonly [mode: string, short: string])[] = [
   ['ReadWriteOncePod', 'RWOP'],
 ];
 
-/** `RWO,RWX` */
+/** Abbreviates access modes, for example `RWO,RWX`. */
 export function accessModes(modes: readonly string[]): string {
   return modeNames
     .filter(([mode]) => modes.includes(mode))
@@ -21,7 +21,7 @@ export function accessModes(modes: readonly string[]): string {
 export const phaseOf = (item: JsonObject): string =>
   isSet(item, 'metadata', 'deletionTimestamp') ? 'Terminating' : textAt(item, 'status', 'phase');
 
-/** The older way to name a class; it counts before the field. */
+/** The legacy way to specify a StorageClass. It takes precedence over `spec.storageClassName`. */
 export const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
 export const classOf = (item: JsonObject): string =>

@@ -1,14 +1,18 @@
-// What a claim is filled from: an old field, `dataSource`, and the one that took its place.
+// Reconciles a PVC's legacy `dataSource` field with its replacement, `dataSourceRef`.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { child, isSet, text } from '../../validation/field-accessors.js';
 
-/** Of a claim's spec. Templates of claims stay as they were written, and Pods and controllers make claims of them. */
+/**
+ * Applies only to PVCs. Templates stay as written, and the PVCs created from them are normalized.
+ */
 export function settleSources(spec: JsonObject): void {
   dropOtherSources(spec);
   mirrorDataSource(spec);
 }
 
-/** The old field is for claims and snapshots; what else stands there is passed over. */
+/**
+ * Drops a `dataSource` that is neither a PVC nor a VolumeSnapshot, unless `dataSourceRef` is set.
+ */
 function dropOtherSources(spec: JsonObject): void {
   const source = child(spec, 'dataSource');
   if (source === undefined) return;
@@ -18,7 +22,7 @@ function dropOtherSources(spec: JsonObject): void {
   if (!isSet(spec, 'dataSourceRef')) Reflect.deleteProperty(spec, 'dataSource');
 }
 
-/** `dataSource` and `dataSourceRef` are filled from each other while the reference stays in the namespace. */
+/** Fills `dataSource` and `dataSourceRef` from each other, unless the reference has a namespace. */
 function mirrorDataSource(spec: JsonObject): void {
   const source = child(spec, 'dataSource');
   const reference = child(spec, 'dataSourceRef');

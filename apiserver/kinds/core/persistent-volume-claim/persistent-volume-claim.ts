@@ -1,12 +1,24 @@
-// PersistentVolumeClaim: immutable but for growing, and for naming its volume once.
+// Strategy for PersistentVolumeClaim (PVC). The spec is immutable, except for resizing, changing
+// the VolumeAttributesClass, and setting `volumeName` and `storageClassName` once.
 import type { Json, JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { compareQuantities, formatQuantity, parseQuantity } from '../../../apimachinery/quantity.js';
+import {
+  compareQuantities,
+  formatQuantity,
+  parseQuantity,
+} from '../../../apimachinery/quantity.js';
 import { column, textAt, textOf, textOr, wide, withNameAndAge } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
 import { difference } from '../../validation/diff.js';
 import { claimSpecDefaults } from '../pod/volume-defaults.js';
 import { defaults } from '../../validation/defaults.js';
-import { against, againstOld, facts, type Rule, struct, unchanged } from '../../validation/validators.js';
+import {
+  against,
+  againstOld,
+  facts,
+  type Rule,
+  struct,
+  unchanged,
+} from '../../validation/validators.js';
 import {
   asText,
   child,
@@ -18,7 +30,11 @@ import {
   texts,
   withFieldsOf,
 } from '../../validation/field-accessors.js';
-import { annotationWarnings, claimAnnotations, claimFractions } from '../../validation/deprecation-warnings.js';
+import {
+  annotationWarnings,
+  claimAnnotations,
+  claimFractions,
+} from '../../validation/deprecation-warnings.js';
 import { isNegative, quantities, quantityOf } from '../../validation/quantities.js';
 import { clearStatus, keepStatus } from '../../validation/status.js';
 import { claimSpec } from './claim-spec.js';
@@ -30,21 +46,27 @@ const nothing = parseQuantity('0');
 const annotatedClass = (claim: JsonObject): Json | undefined =>
   child(claim, 'metadata', 'annotations')?.[classAnnotation];
 
-/** Once, and then the one that its annotation has named. An empty one says that no class is wanted. */
+/**
+ * Returns true if the update sets `storageClassName` for the first time, to the value of the legacy
+ * annotation if there is one. An empty string counts as set and means no class.
+ */
 function getsClass(claim: JsonObject, old: JsonObject): boolean {
   const name = child(claim, 'spec')?.['storageClassName'];
   if (name === undefined || isSet(old, 'spec', 'storageClassName')) return false;
   return (annotatedClass(old) ?? name) === name;
 }
 
-/** Quotas and the right to grow go by it. It may give way to the field. */
+/**
+ * The legacy class annotation is immutable, because quotas and the permission to expand depend on
+ * it. It may only be replaced by `spec.storageClassName`.
+ */
 const checkAnnotatedClass: Rule<KubeObject> = (claim, at) => {
   const [next, old] = [annotatedClass(claim), annotatedClass(at.scope)];
   if ((next ?? '') === (old ?? '') || (next === undefined && getsClass(claim, at.scope))) return;
   at.invalid(`metadata.annotations.${classAnnotation}`, next ?? '', 'field is immutable');
 };
 
-/** The new spec with the old values where a change is allowed. */
+/** Returns the new spec with its mutable fields reset to their old values. */
 function withoutMutable(claim: JsonObject, old: JsonObject): JsonObject {
   const spec = child(claim, 'spec');
   const oldSpec = child(old, 'spec');
@@ -72,7 +94,7 @@ const checkUpdate: Rule<KubeObject> = (claim, at) => {
   checkAttributesClass(claim, at);
 };
 
-/** A class that the volume has can only give way to another one. */
+/** Once a VolumeAttributesClass is applied to the volume, it can be replaced but not removed. */
 const checkAttributesClass: Rule<KubeObject> = (claim, at) => {
   const name = 'volumeAttributesClassName';
   const [next, old] = [child(claim, 'spec')?.[name], child(at.scope, 'spec')?.[name]];
@@ -86,7 +108,9 @@ const checkAttributesClass: Rule<KubeObject> = (claim, at) => {
     );
 };
 
-/** Shrinking is allowed back to what the volume has, to recover from a failed expansion. */
+/**
+ * The request may shrink to recover from a failed expansion, but must exceed the current capacity.
+ */
 const checkSize: Rule<KubeObject> = (claim, at) => {
   const asked = child(claim, 'spec', 'resources', 'requests')?.['storage'];
   const askedBefore = child(at.scope, 'spec', 'resources', 'requests')?.['storage'];
@@ -108,7 +132,7 @@ const expansionStates = [
   'NodeResizePending',
 ];
 
-/** The errors name the resource, also when its state is what is wrong. */
+/** The error shows the resource name even if it is the state that is invalid. */
 const checkExpansion: Rule = (status, at) => {
   const field = 'allocatedResourceStatuses';
   for (const [resource, state] of Object.entries(child(status, field) ?? {})) {
@@ -140,10 +164,10 @@ export const persistentVolumeClaim: Kind = {
     column('Access Modes', 'How the volume may be mounted.', (item) =>
       isBound(item) ? accessModes(texts(item, 'status', 'accessModes')) : '',
     ),
-    column('StorageClass', 'Storage class that is asked for.', classOf),
+    column('StorageClass', 'Requested StorageClass.', classOf),
     column(
       'VolumeAttributesClass',
-      'Attributes class that is asked for.',
+      'Requested VolumeAttributesClass.',
       textOf('spec.volumeAttributesClassName', '<unset>'),
     ),
     wide('VolumeMode', 'Filesystem or Block.', textOf('spec.volumeMode', '<unset>')),

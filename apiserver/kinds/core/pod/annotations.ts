@@ -1,5 +1,5 @@
-// Annotations that mean something for a pod: mirror pods, deletion cost, and the old seccomp and AppArmor ones,
-// which must agree with the fields that replaced them.
+// Validates well-known Pod annotations: mirror Pod, deletion cost, and the legacy seccomp and
+// AppArmor annotations, which must agree with the fields that replaced them.
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { type Fact, facts, type Rule } from '../../validation/validators.js';
@@ -11,7 +11,7 @@ import { allContainers } from './validation-context.js';
 import { namedContainers } from './spec.js';
 
 export const mirrorAnnotation = 'kubernetes.io/config.mirror';
-/** What a kubelet runs by itself, a static Pod: the API only shows it. */
+/** Returns true for a mirror Pod, which represents a kubelet's static Pod in the API. */
 export const isMirror = ({ metadata: { annotations = {} } }: KubeObject): boolean =>
   Object.hasOwn(annotations, mirrorAnnotation);
 const deletionCost = 'controller.kubernetes.io/pod-deletion-cost';
@@ -20,7 +20,7 @@ export const seccompContainer = 'container.seccomp.security.alpha.kubernetes.io/
 export const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
 export const localhost = 'localhost/';
 
-/** "+1", "01" are refused as well: the server wants the shortest form. */
+/** Like kube-apiserver, rejects non-canonical forms such as "+1" and "01". */
 const int32 = textThat(
   (text) => /^(?:0|-?[1-9]\d{0,9})$/.test(text) && Number(text) === (Number(text) | 0),
   'must be a 32bit integer',
@@ -39,7 +39,7 @@ const appArmor = format((profile) =>
     : [`invalid AppArmor profile name: ${JSON.stringify(profile)}`],
 );
 
-/** Of a Pod or a template; `shownAt` is where the server sees its annotations. */
+/** Validates the annotations of a Pod or Pod template. Errors are reported under `path`. */
 export const podAnnotations =
   (shownAt: string): Rule =>
   (pod, at) => {
@@ -65,7 +65,7 @@ export const podAnnotations =
 
 interface Annotated {
   readonly annotations: Readonly<Record<string, string>>;
-  /** Holds for containers that have none of their own. */
+  /** The Pod-level profile, which applies to containers without their own. */
   readonly appArmorProfile: JsonObject | undefined;
 }
 
@@ -82,7 +82,7 @@ const annotatedContainers = facts<Annotated>(
   ),
 );
 
-/** Where both an annotation and its field are set, they say the same; checked on creation only. */
+/** Requires a legacy annotation to match its field if both are set. Checked only on create. */
 export const annotationsMatchFields: Rule = (pod, at) => {
   const annotations = textMap(pod, 'metadata', 'annotations');
   if (Object.keys(annotations).length === 0) return;

@@ -1,4 +1,4 @@
-// The table of Pods. What sums up a Pod in a word or a number is in status-columns.ts.
+// Table columns for Pods. The Ready, Status and Restarts cells are computed in status-columns.ts.
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { column, conditionOf, textOf, wide, withNameAndAge } from '../../columns/cells.js';
 import type { Column } from '../../resource.js';
@@ -17,20 +17,20 @@ function gatesText(pod: JsonObject): string {
 }
 
 export const podColumns: readonly Column[] = withNameAndAge(
-  column('Ready', 'Containers that are ready, of all in the pod.', readyText),
-  column('Status', 'The state of the pod in one word.', statusText),
-  column('Restarts', 'How often containers were restarted, and when last.', restartsText),
+  column('Ready', 'Ready containers out of the total.', readyText),
+  column('Status', 'Summary of the pod status.', statusText),
+  column('Restarts', 'Number of container restarts and time since the last one.', restartsText),
   wide('IP', 'First address of the pod.', addressText),
   wide('Node', 'Node the pod is bound to.', textOf('spec.nodeName', '<none>')),
   wide(
     'Nominated Node',
-    'Node the scheduler makes room on for the pod.',
+    'Node on which the scheduler is preempting other pods for this one.',
     textOf('status.nominatedNodeName', '<none>'),
   ),
-  wide('Readiness Gates', 'Readiness gates that are true, of all.', gatesText),
+  wide('Readiness Gates', 'Satisfied readiness gates out of the total.', gatesText),
 );
 
-/** A finished pod's row says so, for clients that hide such rows. */
+/** Marks the row of a finished Pod as Completed, so that clients can hide it. */
 export function podRowConditions(pod: JsonObject): readonly Json[] | undefined {
   if (!hasEnded(pod)) return undefined;
   const phase = text(pod, 'status', 'phase');

@@ -1,4 +1,5 @@
-// Containers, init containers and ephemeral containers: each alone, and their names and ports together.
+// Validates containers, init containers and ephemeral containers, including the uniqueness of their
+// names and host ports.
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
@@ -15,7 +16,14 @@ import {
   unique,
   uniqueBy,
 } from '../../validation/validators.js';
-import { asText, children, flag, integer, isEmpty, text } from '../../validation/field-accessors.js';
+import {
+  asText,
+  children,
+  flag,
+  integer,
+  isEmpty,
+  text,
+} from '../../validation/field-accessors.js';
 import type { Place } from '../../validation/validation-context.js';
 import {
   dnsLabel,
@@ -64,7 +72,7 @@ const resizePolicy = facts<PodScope>(
   }),
 );
 
-/** No two containers of a pod have the same, in whatever list. */
+/** Container names must be unique across all three lists. */
 const ownName: Fact<PodScope> = (value, at) => {
   const name = asText(value);
   const { containerNames } = at.scope;
@@ -89,7 +97,7 @@ const container = facts<PodScope>(
   { name: ownName },
 );
 
-/** A container's own restartPolicy and the exit codes that override it (KEP-5307). */
+/** Validates a container's `restartPolicy` and the exit code rules that override it (KEP-5307). */
 const restarts = facts(
   { restartPolicy: given(oneOf('Always', 'Never', 'OnFailure')) },
   (container, at) => {
@@ -113,7 +121,7 @@ const restarts = facts(
   },
 );
 
-/** A host port is taken once; `taken` holds protocol, address and number. */
+/** Rejects duplicate host ports. `usedPorts` holds `protocol/hostIP/port` keys. */
 const checkHostPorts = (container: JsonObject, taken: Set<string>, at: Place): void => {
   at.each('ports', children(container, 'ports'), (port) => {
     const hostPort = integer(port, 'hostPort');
@@ -124,7 +132,10 @@ const checkHostPorts = (container: JsonObject, taken: Set<string>, at: Place): v
   });
 };
 
-/** On the host's network a container's ports are the host's; a template may leave that to the Pod. */
+/**
+ * With `hostNetwork`, `hostPort` must equal `containerPort`. A template may leave it unset, because
+ * it is defaulted in the Pod.
+ */
 const hostNetworkPort = facts<PodScope>((port, at) => {
   const hostPort = integer(port, 'hostPort');
   if (hostPort === integer(port, 'containerPort') || (!at.scope.isPod && hostPort === 0)) return;
@@ -136,7 +147,7 @@ const running = { lifecycle, ...probes };
 
 const initContainer = facts<PodScope>(
   container,
-  // The index is upstream's.
+  // kube-apiserver always reports index 0 for these errors.
   shownAs(0, (container: JsonObject, at) => {
     checkHostPorts(container, new Set(), at);
   }),
@@ -176,7 +187,7 @@ const notForEphemeral = [
 const noEphemeral = forbidden('cannot be set for an Ephemeral Container');
 
 interface EphemeralScope extends PodScope {
-  /** Names of the containers that may be looked into: all others. */
+  /** The valid targets: the names of the regular and init containers. */
   readonly targets: ReadonlySet<Json | undefined>;
 }
 

@@ -1,5 +1,5 @@
-// Defaults of a Pod and of every pod template. What only a Pod gets (requests from limits, service links, host ports)
-// stands apart, as it must not appear in a stored Deployment.
+// Defaults for Pods and Pod templates. Pod-only defaults (requests from limits, service links, host
+// ports) are separate, because they must not appear in a workload's template.
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   always,
@@ -11,7 +11,15 @@ import {
   when,
   whenEmpty,
 } from '../../validation/defaults.js';
-import { asText, child, children, flag, isEmpty, text, textMap } from '../../validation/field-accessors.js';
+import {
+  asText,
+  child,
+  children,
+  flag,
+  isEmpty,
+  text,
+  textMap,
+} from '../../validation/field-accessors.js';
 import { addMissing, canonicalAmounts } from '../../validation/quantities.js';
 import { fieldRefDefaults } from './downward-api.js';
 import { defaultPullPolicy } from './image.js';
@@ -55,7 +63,7 @@ const podSpecDefaults = always({
   dnsPolicy: whenEmpty('ClusterFirst'),
   securityContext: {},
   schedulerName: whenEmpty('default-scheduler'),
-  // The old name of the same; both are always served.
+  // `serviceAccount` is a deprecated alias of `serviceAccountName`. Both are always served.
   serviceAccountName: whenEmpty(({ serviceAccount: old }) => old || undefined),
   serviceAccount: (old, { serviceAccountName: name }) => name || old,
   hostNetwork: omitEmpty,
@@ -69,16 +77,16 @@ const podSpecDefaults = always({
   resources: defaults(amounts),
 });
 
-/** Of a PodTemplateSpec in a workload. */
+/** Defaults for the PodTemplateSpec of a workload. */
 export const templateDefaults = defaults({ metadata: {}, spec: podSpecDefaults });
 
-/** A copy; undefined: it has none. */
+/** Returns a copy of the template's labels, or undefined if it has none. */
 export function templateLabels(template: Json | undefined): Record<string, string> | undefined {
   const labels = isJsonObject(template) ? textMap(template, 'metadata', 'labels') : {};
   return isEmpty(labels) ? undefined : { ...labels };
 }
 
-/** The oldest workloads get the labels of their pods, if they have none. */
+/** Copies the template's labels to a workload that has none. Only the oldest kinds do this. */
 export function labelAsTemplate(workload: JsonObject): void {
   const metadata = child(workload, 'metadata');
   const labels = templateLabels(child(workload, 'spec')?.['template']);
@@ -95,10 +103,10 @@ const onHostPorts = when(
   each({ ports: each({ hostPort: whenEmpty(({ containerPort }) => containerPort ?? 0) }) }),
 );
 
-/** A workload's template keeps a negative one. */
+/** Replaces a negative grace period with one second. Templates keep the negative value. */
 const aSecondAtLeast: Fill = (grace) => (typeof grace === 'number' && grace < 0 ? 1 : grace);
 
-/** `podIP` is the old way to say podIPs[0]: whoever writes only the one gets the other, and it wins. */
+/** Keeps the legacy `podIP` in sync with `podIPs[0]`. If they differ, `podIP` takes precedence. */
 function mirrorPodIp(status: JsonObject): void {
   const ip = text(status, 'podIP');
   const [first] = children(status, 'podIPs');
