@@ -1,5 +1,6 @@
-// Registrations: the objects that say who is asked about writes, compiled once for each that is written. They come from the watch cache,
-// so that a write costs nothing where there are none, and a new one counts as soon as the server has heard of it.
+// Caches compiled webhook configurations, policies and bindings, once per stored revision. They are
+// read from the watch cache, so admission costs nothing when there are none, and a new one takes
+// effect as soon as this server observes it.
 import assert from 'node:assert/strict';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Steps } from '../apimachinery/incremental.js';
@@ -15,7 +16,7 @@ export class Registrations<T> {
   readonly #read: (object: KubeObject) => Steps<T>;
   readonly #known = new WeakMap<StoredEntry, { readonly value: T } | Promise<T>>();
 
-  /** @param plural in admissionregistration.k8s.io/v1 */
+  /** @param plural a resource in admissionregistration.k8s.io/v1 */
   constructor(
     catalog: Catalog,
     caches: WatchCaches,
@@ -28,7 +29,7 @@ export class Registrations<T> {
     this.#read = read;
   }
 
-  /** By name. */
+  /** Returns all compiled objects, sorted by name. */
   all(): readonly T[] | Promise<readonly T[]> {
     const resource = this.#catalog.find('admissionregistration.k8s.io', 'v1', this.#plural);
     assert(resource !== undefined, `${this.#plural} are served`);
@@ -38,7 +39,7 @@ export class Registrations<T> {
     return loading === undefined ? readAll() : loading.then(readAll);
   }
 
-  /** At once, if all are known. */
+  /** Returns synchronously if all entries are already compiled. */
   #compiled(entries: readonly StoredEntry[]): readonly T[] | Promise<readonly T[]> {
     const values: T[] = [];
     for (const entry of entries) {

@@ -1,4 +1,4 @@
-// How a plugin says no: 403, and why.
+// Builds the 403 Forbidden error with which an admission plugin rejects a request.
 import { forbidden, type ApiError } from '../apimachinery/api-error.js';
 import { shownName, type AdmissionRequest } from './chain.js';
 

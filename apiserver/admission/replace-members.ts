@@ -1,4 +1,5 @@
-// Others hold the object of a request itself: what admission makes of it takes its place member by member.
+// Replaces an object's fields in place, because other code holds references to the request's
+// object.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 
 export function replaceMembers(object: KubeObject, changed: KubeObject): void {

@@ -1,4 +1,4 @@
-// Forms of request bodies beside JSON and YAML, which rest/ reads itself: protobuf is turned into JSON here.
+// Converts protobuf request bodies to JSON. The REST layer parses JSON and YAML itself.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { inLaterTurns, largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
@@ -7,7 +7,7 @@ import { ProtobufDecoder } from '../schema/protobuf/decode.js';
 
 export interface Body {
   readonly bytes: Uint8Array;
-  /** Media type of `bytes`. */
+  /** The media type of `bytes`. */
   readonly contentType: string;
 }
 
@@ -16,7 +16,10 @@ const encoder = new TextEncoder();
 export class BodyForms {
   readonly #protobuf = new ProtobufDecoder();
 
-  /** Throws 400. An empty body stays empty, whatever it is called. A large one is read in many turns and written in another. */
+  /**
+   * Decodes a protobuf body and passes other or empty bodies through. A large body is decoded
+   * incrementally. Throws a 400 error if it is malformed.
+   */
   read(bytes: Uint8Array, contentType: string): Body | Promise<Body> {
     if (contentType !== protobufMediaType || bytes.length === 0) return { bytes, contentType };
     return bytes.length > largeBytes

@@ -1,6 +1,6 @@
-// The table of admission plugins that run by default: a new one is its file and a row. --disable-admission-plugins switches them off
-// by name, if it is one of kube-apiserver's: apiserver/flags/admission-plugin-order.ts lists those, in the order in which they run. Plugins that are off by
-// default: apiserver/admission/plugins/optional/optional-plugins.ts.
+// The admission plugins that are enabled by default. --disable-admission-plugins can disable those
+// that also exist in kube-apiserver; flags/plugin-names.ts lists them in execution order. Plugins
+// that are off by default are in optional/optional-plugins.ts.
 import type { AdmissionPlugin } from '../chain.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { certificateRights } from './certificate-approval-signing.js';
@@ -27,7 +27,7 @@ import { runtimeClass } from './runtime-class.js';
 import { serviceAccount, type AccountParts } from './service-account.js';
 import { mutatingWebhooks, validatingWebhooks, type WebhookParts } from '../webhooks/dispatcher.js';
 
-/** Of those that need more than the objects: a controller beside them, expressions, and programs elsewhere. */
+/** Dependencies of the plugins that need more than listers: a controller, CEL or webhooks. */
 export interface AskingParts {
   readonly accounts: AccountParts;
   readonly webhooks: WebhookParts;
@@ -42,11 +42,11 @@ export interface LookingParts {
   readonly authorizer: Authorizer;
 }
 
-/** What flags and --admission-control-config-file say. */
+/** Settings from flags and from --admission-control-config-file. */
 export interface PluginSettings {
   readonly tolerationSeconds?: TolerationSeconds;
   readonly podSecurity?: Settings | undefined;
-  /** What may be used only under a quota. */
+  /** Resources that may be consumed only under a covering quota. */
   readonly limited?: readonly Limited[] | undefined;
 }
 

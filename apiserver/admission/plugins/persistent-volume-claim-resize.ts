@@ -1,4 +1,5 @@
-// PersistentVolumeClaimResize: a claim may only grow if the class that made its volume says that volumes can.
+// The PersistentVolumeClaimResize plugin. A PVC may grow only if its StorageClass sets
+// allowVolumeExpansion.
 import { quantityOf } from '../../kinds/validation/quantities.js';
 import { flag, text, valueAt } from '../../kinds/validation/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';

@@ -1,4 +1,5 @@
-// PodResizeValidator: a running Pod cannot grow beyond what its node has (KEP-1287).
+// The PodResizeValidator plugin. Rejects a resize beyond the node's allocatable resources
+// (KEP-1287).
 import { podTotals } from '../../kinds/core/pod/effective-resources.js';
 import { child, text } from '../../kinds/validation/field-accessors.js';
 import { quantities } from '../../kinds/validation/quantities.js';
@@ -18,7 +19,7 @@ import { refusal } from '../refusal.js';
 const nodes = { group: '', version: 'v1', plural: 'nodes' };
 const operatingSystem = 'kubernetes.io/os';
 
-/** What is compared, and how it is told. */
+/** The resources to compare, each with the function that scales it for the error message. */
 const compared: readonly (readonly [string, (quantity: Quantity) => bigint])[] = [
   ['cpu', quantityMilliValue],
   ['memory', quantityValue],

@@ -1,5 +1,5 @@
-// PodTopologyLabels: a Pod tells its containers, by the downward API, in which zone and region they run: it gets the labels of the node
-// that it is given to (KEP-4742).
+// The PodTopologyLabels plugin. Copies the zone and region labels of a Node to the Pods bound to
+// it, so that containers can read them through the downward API (KEP-4742).
 import { child, text } from '../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
@@ -17,7 +17,7 @@ export const podTopologyLabels = (look: Lookup): AdmissionPlugin => ({
   },
 });
 
-/** Of a new Pod that names its node, or of a binding. '': there is none. */
+/** Returns the node that a new Pod or a Binding targets, or '' if there is none. */
 function nodeOf({ operation, resource, subresource, object }: AdmissionRequest): string {
   if (operation !== 'CREATE' || resource.group !== '' || resource.plural !== 'pods') return '';
   if (subresource === undefined) return text(object, 'spec', 'nodeName');

@@ -1,9 +1,15 @@
-// A policy is given objects as `params`, and may say what is in them to whoever it refuses. So who writes one must be allowed to read
-// all of that kind, and who writes a binding the objects that it names. Part of the API itself: no flag switches it off.
+// Authorizes access to the params of admission policies, because a policy can disclose them in its
+// denial messages. The author of a policy must be able to read all objects of its paramKind, and
+// the author of a binding the objects that its paramRef selects. This check is part of the API and
+// cannot be disabled.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import type { Catalog } from '../../kinds/resource-registry.js';
 import { child, sameMeaning, text } from '../../kinds/validation/field-accessors.js';
-import { forbiddenField, invalidObject, type FieldError } from '../../apimachinery/validation/field-error.js';
+import {
+  forbiddenField,
+  invalidObject,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import { ownValue } from '../../apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
@@ -12,7 +18,7 @@ import type { Lookup } from '../listers.js';
 
 const group = 'admissionregistration.k8s.io';
 
-/** Bindings -> their policies. */
+/** Maps each binding resource to its policy resource. */
 const policiesOf: Readonly<Record<string, string>> = {
   validatingadmissionpolicybindings: 'validatingadmissionpolicies',
   mutatingadmissionpolicybindings: 'mutatingadmissionpolicies',
@@ -81,7 +87,10 @@ async function bindingError(
   return forbiddenField('spec.paramRef', why);
 }
 
-/** What nobody knows yet may become any kind. */
+/**
+ * Resolves the paramKind to a resource. An unknown policy or kind could later be anything, so it
+ * resolves to wildcards.
+ */
 function kindOfParams(policy: KubeObject | undefined, catalog: Catalog) {
   const paramKind = child(policy, 'spec', 'paramKind');
   if (paramKind === undefined) return { group: '*', version: '*', plural: '*' };
@@ -90,7 +99,7 @@ function kindOfParams(policy: KubeObject | undefined, catalog: Catalog) {
   return { group, version, plural };
 }
 
-/** As Go prints it. */
+/** Formats the user as Go prints a `*user.DefaultInfo`. */
 function shown({ name, uid, groups, extra }: UserInfo): string {
   const facts = Object.entries(extra)
     .sort(([a], [b]) => (a < b ? -1 : 1))

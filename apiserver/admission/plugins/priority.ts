@@ -1,4 +1,5 @@
-// Priority: a Pod gets the number of its PriorityClass, or that of the class for all who name none; and there is only one such class.
+// The Priority plugin. Sets a Pod's priority from its PriorityClass or from the global default, and
+// ensures that at most one PriorityClass is the global default.
 import { forbidden } from '../../apimachinery/api-error.js';
 import {
   child,
@@ -69,7 +70,9 @@ export function priority(look: Lookup, lookAll: LookupAll): AdmissionPlugin {
   };
 }
 
-/** Who sends a Pod's manifest once more, with another image, has neither number nor policy in it. */
+/**
+ * Preserves priority and preemptionPolicy on update, because a resubmitted manifest has neither.
+ */
 function keepOfStored(request: AdmissionRequest): void {
   const pod = objectOf(request, '', 'pods', ['UPDATE']);
   if (pod === undefined) return;
@@ -90,7 +93,7 @@ async function takeNamed(
   take(request, spec, readClass(entry));
 }
 
-/** Of several, which only a race of old can have left, the lowest. */
+/** Applies the global default. If an earlier race has left several, the lowest value wins. */
 function takeDefault(request: AdmissionRequest, spec: JsonObject, { entries }: Found): void {
   const [lowest = without] = entries
     .map(readClass)
@@ -134,7 +137,7 @@ async function demandOnlyDefault(
       request,
       `PriorityClass ${other.name} is already marked as default. Only one default can exist`,
     );
-  // Two at once must not both become it.
+  // Prevents two concurrent writes from both creating a global default.
   request.guards.push(unchanged(since));
 }
 

@@ -1,10 +1,15 @@
-// Whoever writes a role or gives one away must hold its rights himself, or the right to `escalate` or `bind` it: else whoever may
-// edit roles may do everything. Part of the API itself: no flag switches it off.
+// RBAC privilege escalation prevention. A user who writes or binds a role must already hold its
+// permissions, or have the `escalate` or `bind` verb on it. Otherwise permission to edit roles
+// would grant everything. This check is part of the API and cannot be disabled.
 import type { Attributes, Authorizer, PolicyRule } from '../../auth/authorization/authorizer.js';
 import { isActedAsInPart } from '../../auth/authorization/impersonation.js';
 import { goList, missingRules } from '../../auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../../auth/authorization/rbac/policy-rule.js';
-import { notFound as rolesNotFound, rbacGroup, type Rbac } from '../../auth/authorization/rbac/rbac-authorizer.js';
+import {
+  notFound as rolesNotFound,
+  rbacGroup,
+  type Rbac,
+} from '../../auth/authorization/rbac/rbac-authorizer.js';
 import { roleOf } from '../../auth/authorization/rbac/rbac-index.js';
 import { children } from '../../kinds/validation/field-accessors.js';
 import { notFound } from '../../apimachinery/api-error.js';
@@ -44,7 +49,10 @@ export function roleEscalation(authorizer: Authorizer, rbac: Rbac): AdmissionPlu
 
 const keptByOthers = ['finalizers', 'ownerReferences', 'managedFields', 'resourceVersion'];
 
-/** Whoever removes a finalizer or an owner gives nobody anything. */
+/**
+ * Returns true if only metadata such as finalizers or ownerReferences changed, which grants
+ * nothing.
+ */
 function isSameForAll(object: KubeObject, old: KubeObject): boolean {
   const without = (whole: KubeObject): KubeObject => {
     const metadata = { ...whole.metadata };
@@ -56,7 +64,7 @@ function isSameForAll(object: KubeObject, old: KubeObject): boolean {
 
 async function checkRole(request: AdmissionRequest, role: KubeObject, parts: Parts): Promise<void> {
   const { resource, operation, oldObject } = request;
-  // As for the right to create: what is new is not known by a name, unless the path has it.
+  // As for the `create` verb, a new object is authorized without a name unless the URL has one.
   const name = operation === 'CREATE' ? (request.nameInPath ?? '') : request.name;
   if (await may(request, parts, 'escalate', resource.plural, name)) return;
   await demandHeld(request, parts, readRules(role));
@@ -76,7 +84,7 @@ async function checkBinding(
   parts: Parts,
 ): Promise<void> {
   const role = roleOf(binding, request.namespace ?? '');
-  if (role === undefined) return; // its validation says why
+  if (role === undefined) return; // Validation reports the invalid roleRef.
   const plural = role.kind === 'Role' ? 'roles' : 'clusterroles';
   if (await may(request, parts, 'bind', plural, role.name)) return;
   const rules = await parts.rbac.rulesOfRole(role);
@@ -105,7 +113,10 @@ async function demandHeld(
     await demandHeldBy(user, request, parts, given);
 }
 
-/** Who acts as somebody for single actions would have all that he has, by giving it away. */
+/**
+ * Returns the users who must hold the granted permissions. Under constrained impersonation this
+ * includes the impersonating user, who could otherwise bind the target's permissions to itself.
+ */
 async function giversOf(
   { user }: AdmissionRequest,
   { authorizer }: Parts,
@@ -138,7 +149,7 @@ async function demandHeldBy(
   );
 }
 
-/** One without selectors is invalid, which is said later. */
+/** An aggregationRule without selectors is invalid, which validation reports later. */
 const isAggregated = (role: KubeObject): boolean =>
   children(role, 'aggregationRule', 'clusterRoleSelectors').length > 0;
 

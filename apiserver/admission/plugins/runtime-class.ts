@@ -1,5 +1,5 @@
-// RuntimeClass: a Pod may only name a RuntimeClass that exists, and takes the overhead, the node selector and the
-// tolerations that class prescribes (KEP-585, KEP-688).
+// The RuntimeClass plugin. Requires a Pod's RuntimeClass to exist, and applies its overhead, node
+// selector and tolerations to the Pod (KEP-585, KEP-688).
 import { child, children } from '../../kinds/validation/field-accessors.js';
 import { forbidden } from '../../apimachinery/api-error.js';
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
@@ -87,10 +87,10 @@ function takeNodeSelector(
   if (Object.keys(prescribed).length > 0) spec['nodeSelector'] = { ...asked, ...prescribed };
 }
 
-/** Each may be compared with each. */
+/** Bounds the work, because tolerations are compared pairwise. */
 const comparedMax = 250;
 
-/** Of more than anybody needs all stay. */
+/** Merges the tolerations. Redundant ones are dropped only if there are at most `maxCompared`. */
 function takeTolerations(spec: JsonObject, prescribed: readonly JsonObject[]): void {
   const all = [...children(spec, 'tolerations'), ...prescribed];
   const merged =

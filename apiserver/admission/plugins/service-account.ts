@@ -1,7 +1,14 @@
-// ServiceAccount: a Pod runs as an account of its namespace. It gets a token and the Secrets for its images from it, and may use no more
-// than the account lets it.
+// The ServiceAccount plugin. Defaults a Pod's ServiceAccount, requires it to exist, adds its token
+// volume and imagePullSecrets, and enforces its mountable Secrets.
 import { isMirror } from '../../kinds/core/pod/annotations.js';
-import { child, children, ensure, isSet, optionalFlag, text } from '../../kinds/validation/field-accessors.js';
+import {
+  child,
+  children,
+  ensure,
+  isSet,
+  optionalFlag,
+  text,
+} from '../../kinds/validation/field-accessors.js';
 import { quote, type ApiError } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
@@ -88,7 +95,10 @@ export function serviceAccount(look: Lookup, deps: AccountParts): AdmissionPlugi
   };
 }
 
-/** An account may name thousands of Secrets, and each new Pod gets them all. */
+/**
+ * Yields to the event loop for a large ServiceAccount, which may list thousands of Secrets that
+ * each new Pod inherits.
+ */
 async function giveWay({ expect, signal }: AdmissionRequest, bytes: number): Promise<void> {
   expect?.(bytes);
   await laterTurn(bytes);
@@ -145,7 +155,7 @@ function takeFrom(account: KubeObject, spec: JsonObject, random: () => number): 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 const volumePrefix = 'kube-api-access-';
 
-/** The second time it finds its own volume. */
+/** Mounts the token volume. On reinvocation it reuses the volume that it added before. */
 function mountToken(spec: JsonObject, random: () => number): void {
   const without = ofNewPods
     .flatMap((list) => children(spec, list))
@@ -169,7 +179,7 @@ function mountToken(spec: JsonObject, random: () => number): void {
   if (own === undefined) spec['volumes'] = [...volumes, accessVolume(name)];
 }
 
-/** All that a client inside the Pod needs: who it is, whom to trust, and where it is. */
+/** The projected volume for in-cluster clients: the token, the CA bundle and the namespace. */
 const accessVolume = (name: string): JsonObject => ({
   name,
   projected: {

@@ -1,5 +1,6 @@
-// StorageObjectInUseProtection: claims, volumes and their classes get a finalizer, which stays for as long as somebody uses them
-// (apiserver/controllers/pvc-pv-protection.ts takes it off).
+// The StorageObjectInUseProtection plugin. Adds a protection finalizer to new PVCs,
+// PersistentVolumes and VolumeAttributesClasses. The storage protection controller removes it once
+// the object is no longer in use.
 import { storageFinalizers } from '../../kinds/storage/protection-finalizers.js';
 import type { AdmissionPlugin } from '../chain.js';
 

@@ -1,4 +1,5 @@
-// TaintNodesByCondition: nothing is scheduled to a new node before somebody has seen that it is ready.
+// The TaintNodesByCondition plugin. Taints new Nodes as not-ready, so that nothing is scheduled on
+// them until a controller has observed that they are ready.
 import { children, ensure, text } from '../../kinds/validation/field-accessors.js';
 import type { AdmissionPlugin } from '../chain.js';
 import { objectOf } from '../new-object.js';

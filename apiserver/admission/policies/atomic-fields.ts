@@ -1,9 +1,9 @@
-// Lists and structs that are owned as a whole, in a configuration that a policy would apply. Each would take the place of what is there,
-// of which its author may know nothing: kube-apiserver refuses them.
+// Rejects atomic lists, maps and structs in a policy's ApplyConfiguration, as kube-apiserver does.
+// They would replace existing values that the policy's author may not know about.
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
 
-/** Nobody reads more of them. */
+/** The maximum number of paths listed in the error. */
 const shownMax = 100;
 
 export function refuseAtomicParts(type: Type, value: Json): void {

@@ -1,4 +1,5 @@
-// Which policies a request meets, through which bindings and with which parameters; and what their expressions see then.
+// Finds the admission policies, bindings and params that apply to a request, and builds the CEL
+// variables for them.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { namespaceType } from '../../cel/admission-variables.js';
 import { Failure } from '../../cel/interpreter/error-value.js';
@@ -37,7 +38,10 @@ export interface Bound<P extends Policy> {
   readonly binding: PolicyBinding;
 }
 
-/** Questions about who somebody is and what they may do; the policies' own expressions ask them, too. */
+/**
+ * Authentication and authorization reviews are exempt, because policy expressions rely on these
+ * checks themselves.
+ */
 const reviewGroups: ReadonlySet<string> = new Set([
   'authentication.k8s.io',
   'authorization.k8s.io',
@@ -46,7 +50,7 @@ const reviewGroups: ReadonlySet<string> = new Set([
 export const isExempt = (resource: Resource): boolean =>
   isAboutAdmission(resource) || reviewGroups.has(resource.group);
 
-/** Without bindings no turn of the event loop is lost. */
+/** Runs `work` only if bindings exist, so that admission stays synchronous when there are none. */
 export function whenBound(
   { bindings }: { readonly bindings: Pick<Registrations<unknown>, 'all'> },
   work: () => Promise<void>,
@@ -68,7 +72,9 @@ export async function boundPolicies<P extends Policy>({
   });
 }
 
-/** The resource in the version that the policy speaks of; undefined: it is not meant. */
+/**
+ * Returns the resource in the version that the policy matches, or undefined if it does not match.
+ */
 async function meant(
   matching: Matching,
   request: AdmissionRequest,
@@ -80,20 +86,20 @@ async function meant(
   return (await isInNamespaces(matching, request, labels)) ? resource : undefined;
 }
 
-/** A policy for one binding and one object of parameters. */
+/** One evaluation of a policy, for one binding and one param object. */
 export interface Invocation<P extends Policy> extends Bound<P> {
-  /** In the version that the policy speaks of. */
+  /** The resource in the version that the policy matched. */
   readonly resource: Resource;
   readonly param: KubeObject | undefined;
 }
 
-/** None: this policy has nothing to say about the request. */
+/** Returns one invocation per param object, or none if the policy does not apply to the request. */
 export async function invocationsOf<P extends Policy>(
   { policy, binding }: Bound<P>,
   request: AdmissionRequest,
   ground: PolicyGround,
 ): Promise<readonly Invocation<P>[] | Problem> {
-  // The expressions of those before it may have taken a second.
+  // The expressions of earlier policies may have run for a second or so.
   request.signal.throwIfAborted();
   const resource = await meant(policy.matching, request, ground);
   if (resource === undefined) return [];
@@ -102,7 +108,7 @@ export async function invocationsOf<P extends Policy>(
   return 'why' in params ? params : params.map((param) => ({ policy, binding, resource, param }));
 }
 
-/** `values`: requestValues(). */
+/** Adds `params` to the variables from `buildPolicyVariables`. */
 export const withParam = (values: Values, { param }: Invocation<Policy>): Values => ({
   ...values,
   params: param === undefined ? null : valueOf(param),
@@ -113,7 +119,10 @@ export interface ShownObjects {
   readonly oldObject: KubeObject | undefined;
 }
 
-/** In the version that a policy speaks of. A failure: its definition's webhook does not convert them. */
+/**
+ * Converts the request's objects to the version that a policy matched. Returns an error if the
+ * CRD's conversion webhook fails.
+ */
 export async function shownObjects(
   request: AdmissionRequest,
   resource: Resource,
@@ -131,7 +140,7 @@ export async function shownObjects(
   }
 }
 
-/** What the policy's expressions see, but for the parameters. */
+/** Builds all CEL variables of a policy except `params`. */
 export async function requestValues(
   ground: PolicyGround,
   request: AdmissionRequest,

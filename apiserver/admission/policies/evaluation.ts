@@ -1,4 +1,5 @@
-// The expressions of a policy for one request and one object of parameters: they see the same, and share a budget.
+// Evaluates a policy's expressions for one request and one param object. They share variables and a
+// cost budget.
 import type { Result } from '../../cel/checker/declarations.js';
 import { callCostMax, objectCostMax, type Compiled } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
@@ -10,7 +11,7 @@ export const outOfBudget = new Failure(
   'validation failed due to running out of cost budget, no further validation rules will be run',
 );
 
-/** What a message says does not depend on who may do what, nor do the variables that it asks for. */
+/** A messageExpression cannot use the authorizer, directly or through a variable. */
 const withoutAuthorizer = (values: Values): Values =>
   Object.fromEntries(
     Object.entries(values).map(([name, value]) => [
@@ -24,7 +25,7 @@ export class Evaluation {
   readonly #given: Values;
   readonly #signal: AbortSignal;
   readonly #values: Values;
-  /** Made with the first message. */
+  /** Built on first use. */
   #valuesOfMessages: Values | undefined;
   readonly #variables: Variables[] = [];
   #cost = 0;

@@ -1,4 +1,5 @@
-// MutatingAdmissionPolicy: expressions that change a write: a configuration that is applied to the object, or a JSON patch.
+// The MutatingAdmissionPolicy plugin. Mutates objects with CEL expressions that return an
+// ApplyConfiguration or a JSON Patch.
 import { Failure } from '../../cel/interpreter/error-value.js';
 import { jsonOf } from '../../cel/schema/cel-to-json.js';
 import { ApiError, forbidden, internalError } from '../../apimachinery/api-error.js';
@@ -41,9 +42,9 @@ import type { MutatingPolicy, PolicyMutation } from './policy.js';
 
 export interface MutatingParts extends BoundPolicies<MutatingPolicy> {
   readonly ground: PolicyGround;
-  /** `kind`: the resource's, or a subresource's. */
+  /** Returns the schema type of `kind`, which is the kind of the resource or of a subresource. */
   readonly typeOf: (resource: Resource, kind: string) => Type;
-  /** As if a client had sent it: unknown members go, defaults come. */
+  /** Prunes unknown fields and applies defaults, as if a client had sent the object. */
   readonly refit: (resource: Resource, value: JsonObject) => KubeObject;
 }
 
@@ -57,7 +58,10 @@ export const mutatingPolicies = (parts: MutatingParts): AdmissionPlugin => ({
       : whenBound(parts, () => mutate(parts, request, editions)),
 });
 
-/** Which policies and parameters it is about is settled before the first of them changes anything; conditions see what has been changed. */
+/**
+ * Policies and params are selected before the first mutation. Match conditions see the mutations
+ * made so far.
+ */
 async function mutate(
   parts: MutatingParts,
   request: AdmissionRequest,
@@ -73,13 +77,13 @@ async function mutate(
   for (const invocation of invocations) {
     const who = nameOf(invocation);
     if (!editions.isDue(who) || !(await isWanted(parts, invocation, request))) continue;
-    // Remembered as it was before: what a policy has changed itself is new to it, too.
+    // Record the generation before mutating, so that a policy's own change also reinvokes it.
     if (invocation.policy.isReinvoked) editions.remember(who);
     if (await mutateBy(parts, invocation, request)) editions.add();
   }
 }
 
-/** The same in both runs: a policy counts by itself for each binding and each object of parameters. */
+/** Identifies a combination of policy, binding and param across both admission passes. */
 function nameOf({ policy, binding, param }: Invocation<MutatingPolicy>): string {
   const { namespace = '', name = '' } = param?.metadata ?? {};
   return JSON.stringify([policy.name, binding.name, namespace, name]);
@@ -106,7 +110,7 @@ function refuseBroken(
   refuse(invocation.policy, request, `${named(invocation)} denied request: ${why}`, 'Invalid');
 }
 
-/** Returns where the policy need not hold. */
+/** Throws unless the policy's failurePolicy is Ignore. */
 function refuse(
   { mustHold }: MutatingPolicy,
   request: AdmissionRequest,
@@ -124,7 +128,7 @@ interface Shown {
   readonly values: Values;
 }
 
-/** Undefined: the object is not to be had in the policy's version, and need not be. */
+/** Returns undefined if version conversion fails and the failurePolicy is Ignore. */
 async function shownTo(
   { ground }: MutatingParts,
   invocation: Invocation<MutatingPolicy>,
@@ -156,7 +160,10 @@ async function isWanted(
   return false;
 }
 
-/** Whether any of its mutations was carried out. Each sees what the one before has made. */
+/**
+ * Applies the policy's mutations in order, each to the previous result. Returns true if any was
+ * applied.
+ */
 async function mutateBy(
   parts: MutatingParts,
   invocation: Invocation<MutatingPolicy>,
@@ -180,7 +187,7 @@ async function mutateBy(
   return isChanged;
 }
 
-/** What went wrong, if anything. */
+/** Applies one mutation to the request's object. Returns an error message if that fails. */
 async function change(
   parts: MutatingParts,
   { object, resource, user }: AdmissionRequest,
@@ -206,7 +213,10 @@ async function change(
   }
 }
 
-/** A patch that makes a field what it cannot be is a mistake that no failurePolicy passes over. */
+/**
+ * A patch produced an object that cannot be decoded. This fails the request under any
+ * failurePolicy.
+ */
 class Unfit extends Error {}
 
 function refitted({ refit }: MutatingParts, asked: Resource, changed: JsonObject): KubeObject {
@@ -217,7 +227,10 @@ function refitted({ refit }: MutatingParts, asked: Resource, changed: JsonObject
   }
 }
 
-/** `isForeign`: of another version, it may have what its type does not know; then Kubernetes merges nothing into it. */
+/**
+ * Merges an ApplyConfiguration. A converted object may have fields that its schema lacks, in which
+ * case Kubernetes rejects the merge.
+ */
 function merged(type: Type, object: KubeObject, made: Json, isForeign: boolean): Json | undefined {
   if (isForeign) refuseUntyped('original', type, object);
   const { apiVersion, kind } = object;

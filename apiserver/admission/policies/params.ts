@@ -1,5 +1,9 @@
-// The objects that a binding gives its policy as `params`: one by its name, or all with certain labels.
-import { parseApiVersion, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+// Resolves a binding's paramRef to the param objects of its policy, by name or by label selector.
+import {
+  parseApiVersion,
+  type JsonObject,
+  type KubeObject,
+} from '../../apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../apimachinery/selectors/label-selector.js';
 import type { Catalog } from '../../kinds/resource-registry.js';
 import { text } from '../../kinds/validation/field-accessors.js';
@@ -12,10 +16,10 @@ export interface ParamLookup {
   readonly caches: WatchCaches;
 }
 
-/** Why a policy cannot be asked. */
+/** Describes why a policy cannot be evaluated. */
 export interface Problem {
   readonly why: string;
-  /** What is set up wrongly refuses a write whatever the binding's actions are. */
+  /** The misconfigured object. Such errors deny the request regardless of validationActions. */
   readonly of: 'policy' | 'binding';
 }
 
@@ -24,7 +28,7 @@ const problemOf = (of: 'policy' | 'binding', why: string): Problem => ({
   of,
 });
 
-/** `[undefined]`: there are none, and none are needed. */
+/** Returns the param objects, or `[undefined]` if the policy is evaluated once without params. */
 export async function paramsOf(
   { paramKind }: Policy,
   { params }: PolicyBinding,

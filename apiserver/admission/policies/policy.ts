@@ -1,5 +1,5 @@
-// Policies and their bindings, read and compiled once each. `variables.x` of a policy is an expression of its own, evaluated when it is
-// first asked for.
+// Parses and compiles admission policies and their bindings. Each entry in a policy's `variables`
+// is a separate expression, which is evaluated lazily.
 import { types } from '../../cel/checker/types.js';
 import { mutationTypes } from '../../cel/mutation-types.js';
 import { Pace } from '../../cel/compile-budget.js';
@@ -28,7 +28,7 @@ export interface PolicyRule {
 export interface PolicyMutation {
   readonly expression: string;
   readonly program: Program;
-  /** Else it is a configuration to be applied. */
+  /** True for a JSON Patch, false for an ApplyConfiguration. */
   readonly isPatch: boolean;
 }
 
@@ -38,13 +38,13 @@ export interface Policy {
   readonly conditions: readonly Condition[];
   readonly variables: readonly PolicyVariable[];
   readonly paramKind: { readonly apiVersion: string; readonly kind: string } | undefined;
-  /** Else what cannot be evaluated is no obstacle. */
+  /** True for `failurePolicy: Fail`. If false, evaluation errors are ignored. */
   readonly mustHold: boolean;
 }
 
 export interface ValidatingPolicy extends Policy {
   readonly rules: readonly PolicyRule[];
-  /** For the audit log, by key; one that fails refuses the write. */
+  /** The auditAnnotations, named by their key. An evaluation error in one denies the request. */
   readonly annotations: readonly PolicyVariable[];
 }
 
@@ -56,7 +56,7 @@ export interface MutatingPolicy extends Policy {
 export interface PolicyBinding {
   readonly name: string;
   readonly policyName: string;
-  /** Undefined: wherever the policy holds. */
+  /** Undefined if the binding applies wherever the policy matches. */
   readonly matching: Matching | undefined;
   readonly params: JsonObject | undefined;
   readonly actions: ReadonlySet<string>;
@@ -140,7 +140,7 @@ export function* readBinding({ metadata, ...object }: KubeObject): Steps<PolicyB
   return {
     name: metadata.name ?? '',
     policyName: text(spec, 'policyName'),
-    // Without rules of its own it narrows by labels only.
+    // A binding without resourceRules matches all resources, subject to its selectors.
     matching: read && { ...read, rules: hasRules ? read.rules : everything },
     params: child(spec, 'paramRef'),
     actions: new Set(texts(spec, 'validationActions')),

@@ -1,5 +1,6 @@
-// ValidatingAdmissionPolicy: expressions that a write must satisfy wherever a binding puts them in force. The first violation that is to
-// deny refuses the write; others become warnings.
+// The ValidatingAdmissionPolicy plugin. Evaluates the CEL validations of each bound policy.
+// Depending on the binding's validationActions, a failure denies the request, adds a warning or is
+// audited. The first denial is returned.
 import { Failure } from '../../cel/interpreter/error-value.js';
 import { ApiError, forbidden } from '../../apimachinery/api-error.js';
 import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../chain.js';
@@ -34,9 +35,12 @@ export const validatingPolicies = (parts: ValidatingParts): AdmissionPlugin => (
 interface Violation extends Bound<ValidatingPolicy> {
   readonly message: string;
   readonly reason: string;
-  /** Of the validation that failed. */
+  /** The index of the validation that failed. */
   readonly index?: number;
-  /** It refuses the write, whatever the binding's actions are; 'policy': whatever the binding. */
+  /**
+   * If set, the request is denied regardless of validationActions. 'policy' means that the error is
+   * not specific to a binding.
+   */
   readonly always?: 'policy' | 'binding';
 }
 
@@ -56,7 +60,7 @@ async function validate(parts: ValidatingParts, request: AdmissionRequest): Prom
   if (denied !== undefined) throw refusalOf(denied, request);
 }
 
-/** Where a binding has the action Audit. */
+/** Adds an audit annotation for the failures whose binding has the Audit action. */
 function noteFailures(violations: readonly Violation[], { annotate }: AdmissionRequest): void {
   if (annotate === undefined) return;
   const failures = violations
@@ -123,7 +127,9 @@ async function violationsOf(
   return found;
 }
 
-/** False: there is no budget left for more. */
+/**
+ * Evaluates the validations and audit annotations. Returns false if the cost budget is exhausted.
+ */
 async function judgeAll(
   bound: Bound<ValidatingPolicy>,
   evaluation: Evaluation,
@@ -157,7 +163,7 @@ interface Verdict {
   readonly isError: boolean;
 }
 
-/** Undefined: it holds. */
+/** Returns undefined if the validation passes. */
 async function judge(rule: PolicyRule, evaluation: Evaluation): Promise<Verdict | undefined> {
   const { expression, program, reason } = rule;
   const outcome = await evaluation.run(program);

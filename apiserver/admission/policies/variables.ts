@@ -1,4 +1,4 @@
-// `variables` of a policy: each is evaluated when it is asked for, once.
+// The `variables` of an admission policy. Each is evaluated lazily and at most once.
 import type { Result } from '../../cel/checker/declarations.js';
 import type { Evaluation } from '../../cel/environment.js';
 import type { PolicyVariable } from '../../cel/policy-expressions.js';
@@ -10,7 +10,10 @@ import { answered, Unanswered, type Values } from '../cel-evaluation.js';
 
 export const overBudget = new Failure('operation cancelled: actual cost limit exceeded');
 
-/** One variable that asks for another, and so on. What is deeper comes first, and then the expression once more. */
+/**
+ * The maximum nesting of variable references. A deeper variable is evaluated separately first, and
+ * then the expression is run again.
+ */
 const depthMax = 30;
 
 export class Variables extends Dictionary {
@@ -19,7 +22,7 @@ export class Variables extends Dictionary {
   readonly #known = new Map<string, Result>();
   readonly #begun = new Map<string, Evaluation>();
   #depth = 0;
-  /** By all that were evaluated so far. */
+  /** The total cost of the variables evaluated so far. */
   cost = 0;
 
   constructor(declared: readonly PolicyVariable[], values: Values) {
@@ -61,7 +64,7 @@ export class Variables extends Dictionary {
     const head = `composited variable ${JSON.stringify(name)} fails to`;
     if (typeof program === 'string') return new Failure(`${head} compile: ${program}`);
     const evaluation = this.#begun.get(name) ?? program.begin({ ...this.#values, variables: this });
-    // When it pauses, so does who asked for it, and asks again.
+    // If the evaluation pauses, the referencing expression pauses too and resumes it later.
     this.#begun.set(name, evaluation);
     const outcome = evaluation.run();
     this.#begun.delete(name);

@@ -1,5 +1,6 @@
-// The type of an AdmissionReview's answer. It is no kind that the server stores, so the schemas do not have it; an answer that does not
-// fit it counts as none, in the decoder's words.
+// The schema of an AdmissionReview response. The server does not store this kind, so the generated
+// schemas lack it. A response that does not match is a failed call, reported with the decoder's
+// error message.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Field, LeafKind, Type } from '../../apimachinery/compiled-type.js';
 import { decodeProblem } from '../../schema/decode-error.js';
@@ -77,6 +78,6 @@ const response = mapOf('v1.AdmissionResponse', {
 
 const review = mapOf('v1.AdmissionReview', { kind: string, apiVersion: string, response });
 
-/** Undefined when it fits. */
+/** Returns the decoding error, or undefined if the review matches the schema. */
 export const answerProblem = (answer: JsonObject): string | undefined =>
   decodeProblem(answer, review);

@@ -1,4 +1,4 @@
-// AdmissionReview: what a webhook is asked, and what its answer means.
+// Encodes AdmissionReview requests and verifies the responses.
 import { ApiError, quote, type StatusDetails } from '../../apimachinery/api-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
@@ -29,7 +29,7 @@ export const reviewText = (version: string, request: JsonObject): string =>
 export interface Verdict {
   readonly isAllowed: boolean;
   readonly refusal: JsonObject | undefined;
-  /** Base64; '' when there is none. */
+  /** The base64-encoded patch, or '' if there is none. */
   readonly patch: string;
   readonly warnings: readonly string[];
   readonly annotations: Readonly<Record<string, string>>;
@@ -38,11 +38,11 @@ export interface Verdict {
 export interface Asked {
   readonly version: string;
   readonly uid: string;
-  /** Only then may it answer with a patch. */
+  /** Only a mutating webhook may return a patch. */
   readonly isMutating: boolean;
 }
 
-/** Throws an Error for what is no review, or none of this version. */
+/** Throws if the body is not an AdmissionReview of this version. */
 export function reviewOf(answer: Json, version: string): JsonObject {
   const review = answerOfKind(answer, { group: 'admission.k8s.io', version, kind: reviewKind });
   const problem = answerProblem(review);
@@ -50,11 +50,11 @@ export function reviewOf(answer: Json, version: string): JsonObject {
   return review;
 }
 
-/** Throws an Error for an answer to something else. */
+/** Throws if the response is absent or does not match the request. */
 export function readVerdict(review: JsonObject, asked: Asked): Verdict {
   const response = child(review, 'response');
   if (response === undefined) throw new Error('webhook response was absent');
-  // Nobody has ever held those of v1beta1 to the rest.
+  // v1beta1 responses have never been subject to the remaining checks.
   const problems = asked.version === 'v1' ? problemsOf(review, response, asked) : [];
   for (const [isSo, problem] of problems) if (isSo) throw new Error(problem);
   return {
@@ -74,7 +74,7 @@ function patchOf(response: JsonObject): string {
     : text(response, 'patch');
 }
 
-/** All there can be, and whether it is so here. */
+/** Lists each possible error in a v1 response, with whether it applies. */
 function problemsOf(
   review: JsonObject,
   response: JsonObject,
@@ -87,7 +87,7 @@ function problemsOf(
   const hasPatch = patchOf(response) !== '';
   const type = optionalText(response, 'patchType');
   const hasType = type !== undefined;
-  // Who refuses is heard, whatever he would have changed.
+  // A denial is honored regardless of its patch type.
   const isOtherPatch = flag(response, 'allowed') && hasType && type !== 'JSONPatch';
   const ofPatch: [boolean, string][] = isMutating
     ? [
@@ -107,7 +107,10 @@ function problemsOf(
   ];
 }
 
-/** The operations of a patch in Base64. `asked`: the review's JSON. Throws an Error. */
+/**
+ * Decodes the operations of a base64 patch. `requestBody` is the JSON of the AdmissionReview
+ * request. Throws if the patch is invalid.
+ */
 export function readPatch(patch: string, asked: string): readonly Json[] {
   if (patch === '') return [];
   const operations = parseForeign(Buffer.from(patch, 'base64').toString(), asked) ?? [];
@@ -118,7 +121,7 @@ export function readPatch(patch: string, asked: string): readonly Json[] {
   return operations;
 }
 
-/** What the client reads when a webhook says no. */
+/** Builds the error that the client receives when a webhook denies its request. */
 export function denial(webhook: string, status: JsonObject | undefined): ApiError {
   const refusal = `admission webhook ${JSON.stringify(webhook)} denied the request`;
   const [message, reason] = [text(status, 'message'), text(status, 'reason')];
@@ -134,10 +137,10 @@ export function denial(webhook: string, status: JsonObject | undefined): ApiErro
 }
 
 const lowestCode = 400;
-/** HTTP has no place for more digits. */
+/** HTTP status codes have three digits. */
 const highestCode = 999;
 
-/** What it knows to say: a webhook may leave out any of it, and add what it likes. */
+/** Copies the known StatusDetails fields. A webhook may omit any of them and add others. */
 function detailsOf(given: JsonObject): StatusDetails {
   const causes = children(given, 'causes').map((cause) => ({
     message: '',

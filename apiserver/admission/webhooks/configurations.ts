@@ -1,4 +1,4 @@
-// Webhook configurations, read once each.
+// Parses mutating and validating webhook configurations and compiles their match conditions.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
 import { child, children, integer, text, texts } from '../../kinds/validation/field-accessors.js';
@@ -10,7 +10,7 @@ export interface Webhook {
   readonly client: JsonObject;
   readonly matching: Matching;
   readonly conditions: readonly Condition[];
-  /** Else who cannot reach it goes on. */
+  /** True for `failurePolicy: Fail`. If false, a failed call is ignored. */
   readonly mustAnswer: boolean;
   readonly timeoutMs: number;
   readonly hasSideEffects: boolean;

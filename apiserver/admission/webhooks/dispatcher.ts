@@ -1,5 +1,6 @@
-// MutatingAdmissionWebhook and ValidatingAdmissionWebhook. Mutating ones are asked one after the other, each with what the last has made
-// of the object; validating ones all at once, when the object is what will be written. Read next: configurations.ts, admission-review.ts.
+// The MutatingAdmissionWebhook and ValidatingAdmissionWebhook plugins. Mutating webhooks are called
+// in sequence, each with the previous result. Validating webhooks are called in parallel with the
+// final object.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { ApiError, badRequest, forbidden, internalError } from '../../apimachinery/api-error.js';
 import { equalJson } from '../../apimachinery/json/json.js';
@@ -40,7 +41,7 @@ export interface WebhookParts {
   readonly authorizer: Authorizer;
   readonly equivalents: (resource: Resource) => readonly Resource[];
   readonly namespaceLabels: (name: string) => Promise<Readonly<Record<string, string>> | undefined>;
-  /** As if a client had sent it: unknown members go, defaults come. */
+  /** Prunes unknown fields and applies defaults, as if a client had sent the object. */
   readonly refit: (resource: Resource, value: JsonObject) => KubeObject;
   readonly newUid: () => string;
 }
@@ -61,7 +62,7 @@ export const validatingWebhooks = (parts: WebhookParts): AdmissionPlugin => ({
     whenAny(parts.validating, request, (hooks) => validate(parts, hooks, request)),
 });
 
-/** Without webhooks no turn of the event loop is lost. */
+/** Runs `work` only if webhooks exist, so that admission stays synchronous when there are none. */
 function whenAny(
   registrations: WebhookParts['mutating'],
   request: AdmissionRequest,
@@ -83,7 +84,7 @@ interface Asked {
   readonly oldObject: KubeObject | undefined;
 }
 
-/** Undefined: this webhook is not meant. */
+/** Returns undefined if the webhook does not match the request. */
 async function askedOf(
   parts: WebhookParts,
   hook: Webhook,
@@ -110,18 +111,21 @@ async function askedOf(
   return undefined;
 }
 
-/** Whatever its failurePolicy: what the webhook would be asked about is not known. */
+/**
+ * A conversion error fails the request under any failurePolicy, because the object to send is
+ * unknown.
+ */
 function refuseUnconverted(error: unknown): never {
   const isUnclassified = error instanceof ApiError && error.reason === '';
   throw isUnclassified ? internalError(error.message, error) : error;
 }
 
 interface Said extends Omit<Verdict, 'patch'> {
-  /** Operations; none of what it refuses. */
+  /** The decoded patch operations. Empty for a denial. */
   readonly patch: readonly Json[];
 }
 
-/** Undefined: it could not be reached, and need not be. */
+/** Calls one webhook. Returns undefined if the call failed and the failurePolicy is Ignore. */
 async function ask(
   parts: WebhookParts,
   asked: Asked,
@@ -160,7 +164,8 @@ async function ask(
     if (verdict.patch.length > largeBytes) await laterTurn(verdict.patch.length);
     return { ...verdict, patch: verdict.isAllowed ? readPatch(verdict.patch, question) : [] };
   } catch (error) {
-    // The call ended with the request, not by the webhook's fault: nothing is written past it.
+    // If the request was aborted, the webhook did not fail, so Ignore must not let the write
+    // through.
     request.signal.throwIfAborted();
     if (isTurnedAway(error)) throw error;
     if (!hook.mustAnswer && !isTooMuch(error)) return undefined;
@@ -180,7 +185,7 @@ async function validate(
     const verdict = asked && (await ask(parts, asked, request, false));
     if (verdict?.isAllowed === false) throw denial(hook.name, verdict.refusal);
   });
-  // All have answered when the first refusal is told: none is left running.
+  // Wait for all calls before reporting the first denial, so that none is left running.
   for (const outcome of await Promise.allSettled(calls))
     if (outcome.status === 'rejected') throw outcome.reason;
 }
@@ -196,12 +201,12 @@ async function mutate(
     const asked = editions.isDue(hook) ? await askedOf(parts, hook, request) : undefined;
     if (asked === undefined) continue;
     if (await mutateBy(parts, asked, request)) editions.add();
-    // It knows what it has changed itself.
+    // Record the generation after mutating, so that a webhook's own change does not reinvoke it.
     if (hook.isReinvoked) editions.remember(hook);
   }
 }
 
-/** Whether the object is another one now. */
+/** Calls a mutating webhook and applies its patch. Returns true if the object changed. */
 async function mutateBy(
   parts: WebhookParts,
   asked: Asked,
@@ -223,7 +228,7 @@ async function mutateBy(
   return isChanged;
 }
 
-/** A patch that does not fit is a mistake that no failurePolicy passes over. */
+/** A patch that cannot be applied fails the request under any failurePolicy. */
 async function patched(
   parts: WebhookParts,
   resource: Resource,
@@ -232,9 +237,10 @@ async function patched(
 ): Promise<KubeObject> {
   try {
     const value = await inLaterTurns(applyJsonPatch(object, [...patch]));
-    return parts.refit(resource, value as JsonObject); // as: an object stays one, or fitting it fails
+    // Safe because `pruneAndDefault` throws if the result is not an object.
+    return parts.refit(resource, value as JsonObject);
   } catch (error) {
-    // What a client's own patch is not told stands in the cause.
+    // The cause has the details that are withheld from errors about a client's own patch.
     const { message, cause } = error instanceof Error ? error : new Error(String(error));
     throw internalError(cause instanceof Error ? cause.message : message, error);
   }

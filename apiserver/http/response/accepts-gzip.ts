@@ -1,4 +1,4 @@
-// Whether the client takes gzip (RFC 9110 §12.5.3): named, and not with q=0.
+// Returns true if Accept-Encoding lists gzip without q=0 (RFC 9110 §12.5.3).
 export function acceptsGzip(acceptEncoding: string | readonly string[] | undefined): boolean {
   if (acceptEncoding === undefined) return false;
   return String(acceptEncoding)

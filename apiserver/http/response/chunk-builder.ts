@@ -1,8 +1,8 @@
-// ChunkBuilder: gathers text and bytes into buffers of a size that suits the socket.
+// Collects strings and bytes into buffers sized for efficient socket writes.
 
 const chunkBytes = 128 * 1024;
 const bytesPerUnitMax = 3;
-/** Of a length below 4 GiB, as a varint. */
+/** The maximum size of a varint length below 4 GiB. */
 const lengthBytesMax = 5;
 
 export class ChunkBuilder {
@@ -10,12 +10,15 @@ export class ChunkBuilder {
   #used = 0;
   readonly #isLent: boolean;
 
-  /** `isLent`: what is taken holds only until more is gathered. Touching fresh memory costs more than copying into it. */
+  /**
+   * With `reuseBuffer`, a chunk from `take` is valid only until the next append. Touching fresh
+   * memory costs more than copying into it.
+   */
   constructor(isLent = false) {
     this.#isLent = isLent;
   }
 
-  /** Enough is gathered for one write. */
+  /** True once there is enough data for one write. */
   get isFull(): boolean {
     return this.#used >= chunkBytes / 2;
   }
@@ -31,7 +34,7 @@ export class ChunkBuilder {
     this.#used += bytes.length;
   }
 
-  /** A protobuf field of type bytes, numbered below 16. */
+  /** Appends a length-delimited protobuf field. `number` must be below 16. */
   field(number: number, content: Uint8Array): void {
     this.#reserve(lengthBytesMax + 1 + content.length);
     this.#chunk[this.#used++] = number * 8 + 2;
@@ -42,7 +45,7 @@ export class ChunkBuilder {
     this.#used += content.length;
   }
 
-  /** What was gathered; the builder begins anew. */
+  /** Returns the collected bytes and resets the builder. */
   take(): Uint8Array {
     const taken = this.#chunk.subarray(0, this.#used);
     if (!this.#isLent) this.#chunk = Buffer.allocUnsafe(chunkBytes);

@@ -1,5 +1,5 @@
-// JSON bodies: compact with a final newline, as Go's encoder ends them, or indented for people.
-// Indenting works on finished text, so numbers and key order stay as they were.
+// Builds JSON response bodies, either compact with a trailing newline (like Go's encoder) or
+// pretty-printed. Pretty-printing works on serialized JSON, so it preserves numbers and key order.
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { Call, Reply } from '../request-context.js';
 
@@ -8,7 +8,7 @@ const decoder = new TextDecoder();
 const newline = 0x0a;
 
 export function bodyOf(value: object, pretty = false): Uint8Array {
-  // as: Status and documents are plain JSON, only with readonly fields.
+  // Safe because Status objects and documents are plain JSON with readonly fields.
   const text = stringifyJson(value as Parameters<typeof stringifyJson>[0]);
   return encoder.encode(pretty ? indentText(text) : `${text}\n`);
 }
@@ -20,7 +20,10 @@ export const jsonReply = (call: Call, document: object, code = 200): Reply => ({
   body: bodyOf(document, prefersPretty(call)),
 });
 
-/** With the final newline: it stands behind finished bytes already (apiserver/storage/codec.ts), others are copied. */
+/**
+ * Appends a newline. Bytes from the storage codec already have one after them in their buffer, so
+ * they need no copy.
+ */
 export function withNewline(bytes: Uint8Array): Uint8Array {
   if (bytes.byteOffset === 0 && bytes.buffer.byteLength === bytes.length + 1) {
     const line = new Uint8Array(bytes.buffer);
@@ -35,7 +38,10 @@ export function withNewline(bytes: Uint8Array): Uint8Array {
 export const indentBytes = (bytes: Uint8Array): Uint8Array =>
   encoder.encode(indentText(decoder.decode(bytes)));
 
-/** People's tools get indented JSON (apiserver's isPrettyPrint): ?pretty= says so, or the User-Agent does. */
+/**
+ * Returns true if ?pretty= or the User-Agent calls for indented JSON, like apiserver's
+ * isPrettyPrint.
+ */
 export function prefersPretty(call: Call): boolean {
   if (call.search.includes('pretty=')) {
     const value = call.query.get('pretty') ?? '';
@@ -49,26 +55,26 @@ export function prefersPretty(call: Call): boolean {
   );
 }
 
-/** Strings are taken whole; brackets, commas and colons outside them get their blanks. */
+/** Matches one JSON token. Strings match whole, so punctuation inside them is not reformatted. */
 const pieces = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^"{}[\],:\s]+/g;
 
 export const indentText = (json: string): string => new Indenter().indent(json);
 
-/** Each chunk begins and ends between two tokens. */
+/** Indents a sequence of chunks, which must be split at token boundaries. */
 export function* indentChunks(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
   const indenter = new Indenter();
   for (const chunk of chunks) yield encoder.encode(indenter.indent(decoder.decode(chunk)));
 }
 
-/** Of one long text; each part is made when the last was taken. */
+/** Indents one large document lazily, one part at a time. */
 export function* indentParts(json: Uint8Array): Generator<Uint8Array> {
   for (const part of new Indenter().parts(decoder.decode(json))) yield encoder.encode(part);
 }
 
-/** Some milliseconds' work. */
+/** About a few milliseconds of work. */
 const piecesPerPart = 20_000;
 
-/** Takes one text in any number of parts. */
+/** Indents one JSON document, which may be supplied in several parts. */
 class Indenter {
   #depth = 0;
   #opened = false;
@@ -85,7 +91,7 @@ class Indenter {
     for (const [piece] of json.matchAll(pieces)) {
       const closes = piece === '}' || piece === ']';
       if (closes) this.#depth--;
-      // Between an opening bracket and its closing one there is a line break only around members.
+      // Empty objects and arrays stay on one line.
       if (closes ? !this.#opened : this.#opened) breakLine();
       this.#opened = false;
       out.push(piece === ':' ? ': ' : piece);

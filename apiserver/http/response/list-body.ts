@@ -1,5 +1,5 @@
-// A list's body without building it: head, the entries' finished bytes with commas, tail, gathered into
-// chunks of a size that suits the socket. 5,000 objects of 2 KB join in 6.5 ms; re-serialising takes 84.
+// Builds a list response by concatenating the serialized entries into socket-sized chunks. Joining
+// 5,000 objects of 2 KB takes 6.5 ms, while serializing them again takes 84 ms.
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../../store/index.js';
@@ -16,13 +16,16 @@ export interface ListHead {
 }
 
 export interface ListForm extends ListHead {
-  /** Where an item begins in its entry's bytes: at the comma behind kind and apiVersion, or at the opening brace. */
+  /**
+   * The offset of an item in its entry's bytes: the comma after kind and apiVersion, or the opening
+   * brace.
+   */
   readonly itemStart: number;
 }
 
 /**
- * Items of built-in kinds say no kind and apiVersion, as Go prints typed objects; clients take both from the list's.
- * Custom resources are printed as they are.
+ * Items of built-in kinds omit kind and apiVersion, as in Go's typed lists, and clients infer them
+ * from the list. Custom resources keep both.
  */
 export function listFormOf({ group, version, kind, listKind, isCustom }: Resource): ListForm {
   const apiVersion = apiVersionOf(group, version);
@@ -33,7 +36,10 @@ export function listFormOf({ group, version, kind, listKind, isCustom }: Resourc
 const encoder = new TextEncoder();
 const comma = 0x2c;
 const openBrace = 0x7b;
-/** What is done before the next look at the clock. Defaults may have made a small object a large one. */
+/**
+ * The work between two clock checks. Bytes count too, because defaulting can make a small object
+ * large.
+ */
 const entriesPerLook = 100;
 const bytesPerLook = 64 * 1024;
 const sliceMsMax = 8;
@@ -42,7 +48,7 @@ const tail = encoder.encode(']}\n');
 
 export interface ListBody {
   readonly chunks: Iterable<Uint8Array>;
-  /** The same in one buffer used again and again: each chunk holds only until the next is asked for. */
+  /** The same chunks in one reused buffer. Each is valid only until the next is requested. */
   readonly lentChunks: Iterable<Uint8Array>;
   readonly length: number;
 }
@@ -56,7 +62,7 @@ export function listBody(form: ListForm, page: ListPage): ListBody {
   return { length, chunks: chunksOf(head, items), lentChunks: chunksOf(head, items, true) };
 }
 
-/** A list whose items are made from the entries' bytes by `write`, as they are asked for. */
+/** Lazily builds a list in which `write` produces each item from its entry's bytes. */
 export function* writtenList(
   form: ListHead,
   page: ListPage,
@@ -76,7 +82,10 @@ export function* writtenList(
   yield builder.take();
 }
 
-/** As listBody, but each entry's bytes are asked for when the client has read those before them, and are nobody's afterwards. */
+/**
+ * Like `listBody`, but serializes each entry only after the client has read the previous ones, and
+ * does not retain the bytes.
+ */
 export const passedList = (
   form: ListForm,
   page: ListPage,
@@ -96,8 +105,9 @@ const headOf = ({ kind, apiVersion }: ListHead, page: ListPage): string =>
   `"metadata":${stringifyJson(listMetadata(page))},"items":[`;
 
 /**
- * Entries finish their bytes on first use: the first list after many writes would hold everybody up, so it stops
- * for others every few milliseconds. False: those of one are not kept, and what comes after it was not looked at.
+ * Serializes the entries of a page, yielding every few milliseconds. Entries are serialized on
+ * first use, so the first list after many writes would otherwise block the event loop. Stops and
+ * returns false at the first entry whose bytes are not cached.
  */
 export function finishEntries({ entries }: ListPage, clock: Clock): boolean | Promise<boolean> {
   const steps = finishing(entries, clock);
@@ -117,7 +127,7 @@ function* finishing(entries: ListPage['entries'], clock: Clock): Steps<boolean> 
   let sinceMs = clock.monotonic();
   let [count, size] = [0, 0];
   for (const entry of entries) {
-    // Reading is what makes them; an empty object would be no JSON.
+    // Reading `bytes` triggers the serialization. The result is never empty.
     const { length } = entry.bytes;
     assert(length !== 0);
     if (entry.isGrown === true) return false;
@@ -160,7 +170,7 @@ function* chunksOf(
     }
     if (index > 0) chunk[used++] = comma;
     chunk.set(item, used);
-    chunk[used] = openBrace; // where an item that was cut has a comma
+    chunk[used] = openBrace; // Replaces the leading comma of a trimmed item.
     used += item.length;
   }
   yield chunk.subarray(0, used);

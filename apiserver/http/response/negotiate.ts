@@ -1,24 +1,28 @@
-// Negotiation of the answer's form from Accept (apiserver's negotiation package over goautoneg): clauses in
-// order of q, the first one that can be served wins, none is 406. What a resource does not offer, such as custom
-// resources in protobuf, falls through to the next clause.
+// Content negotiation from the Accept header, modeled on apiserver's negotiation package and
+// goautoneg. Clauses are tried in order of q, and the first that can be served wins; if none can,
+// the response is 406. For example, a protobuf clause for a custom resource falls through to the
+// next clause.
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
 
 export type Format = 'json' | 'yaml' | 'protobuf';
 
-/** What an object or list is turned into before it is written. */
+/** The kind to which an object or list is converted for the response (the `as` parameter). */
 export type Transform = 'Table' | 'PartialObjectMetadata' | 'PartialObjectMetadataList';
 
 export interface MediaChoice {
   readonly format: Format;
-  /** Undefined: the object itself. */
+  /** Undefined if the object is returned unconverted. */
   readonly as: Transform | undefined;
-  /** Version of meta.k8s.io the transformed object carries. */
+  /** The meta.k8s.io version of the converted object. */
   readonly version: 'v1' | 'v1beta1';
   readonly pretty: boolean;
 }
 
-/** What a resource has beside its objects in JSON and YAML, and the metadata of them in every format. */
+/**
+ * The optional representations of a resource. JSON, YAML and PartialObjectMetadata are always
+ * available.
+ */
 export interface Offers {
   readonly tables: boolean;
   readonly protobuf: boolean;
@@ -35,13 +39,13 @@ const servable = ['application/json', 'application/yaml', protobufMediaType];
 const plainJson: MediaChoice = { format: 'json', as: undefined, version: 'v1', pretty: false };
 const acceptBytesMax = 4096;
 
-/** Clients send one of a few headers over and over. */
+/** A small cache suffices, because clients repeat a few Accept headers. */
 const choicesKept = 256;
 
 export class Negotiator {
   readonly #choices = new Map<string, MediaChoice | undefined>();
 
-  /** Throws 406. */
+  /** Throws a 406 error if no clause can be served. */
   choose(accept: string | undefined, offers: Offers): MediaChoice {
     if (accept === undefined || accept === '' || accept === 'application/json') return plainJson;
     const key = `${offers.tables ? 't' : ''}${offers.protobuf ? 'p' : ''} ${accept}`;
@@ -69,7 +73,10 @@ export function negotiate(
   return undefined;
 }
 
-/** Errors must get through: what cannot be negotiated is JSON. They are no table, and have no metadata to ask for. */
+/**
+ * Chooses the format of an error, falling back to JSON so that it is always delivered. A Status
+ * cannot be converted to a Table or to metadata.
+ */
 export function negotiateStatus(accept: string | undefined): Format {
   if (accept === undefined || !/yaml|protobuf/i.test(accept)) return 'json';
   return negotiate(accept, { tables: false, protobuf: true }, isPlainClause)?.format ?? 'json';
@@ -78,7 +85,7 @@ export function negotiateStatus(accept: string | undefined): Format {
 const isPlainClause = ({ parameters: { as, g, v } }: Clause): boolean =>
   as === undefined && g === undefined && v === undefined;
 
-/** By q, then types before wildcards, else as sent. */
+/** Parses an Accept header and sorts it by q, then by specificity, then in the order sent. */
 export function clausesOf(accept: string): Clause[] {
   const clauses = accept
     .split(',')

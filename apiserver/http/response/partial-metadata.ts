@@ -1,5 +1,5 @@
-// PartialObjectMetadata: an object without anything but its metadata. Cut out of the finished bytes, never
-// parsed: metadata informers list whole clusters this way.
+// Builds PartialObjectMetadata by slicing the metadata out of an object's serialized bytes. It
+// avoids parsing, because metadata informers list entire clusters this way.
 import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
 import type { ChunkBuilder } from './chunk-builder.js';
 
@@ -16,7 +16,7 @@ function headOf(version: string): Uint8Array {
   );
 }
 
-/** `metadata`: its bytes alone. */
+/** `metadata` holds the serialized metadata only. */
 export function writePartialMetadata(
   builder: ChunkBuilder,
   metadata: Uint8Array,

@@ -1,5 +1,6 @@
-// Entries in protobuf. They are kept as JSON, so each has to be turned over once; the result is remembered as long as the
-// entry lives and there is room: informers of many clients ask for the same objects.
+// Caches the protobuf encoding of entries, which are stored as JSON. The informers of many clients
+// request the same objects, so an encoding is retained while its entry is alive and the cache has
+// capacity.
 import assert from 'node:assert/strict';
 import { parseOwnJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
@@ -13,25 +14,25 @@ import {
   type Encoded,
 } from '../../schema/protobuf/encode.js';
 
-/** Of one form, half in each map. */
+/** The capacity of one cache, split evenly between its two generations. */
 const keptBytesMax = 64 * 1024 * 1024;
 
-/** How an entry becomes protobuf: two steps, since each takes its time with a large one. */
+/** Converts an entry to protobuf in two steps, because each is slow for a large object. */
 export interface EntryForm {
   readonly read: (json: Uint8Array) => JsonObject;
   readonly write: (object: JsonObject) => Encoded;
-  /** As `write`, in parts; absent: it is never large. */
+  /** An incremental version of `write`. Absent if the result is never large. */
   readonly writeInSteps?: (object: JsonObject) => Steps<Encoded>;
 }
 
-/** By the entries' finished JSON, which nobody changes. */
+/** A cache keyed by the identity of an entry's serialized JSON, which is immutable. */
 export class EncodedEntries {
   readonly #form: EntryForm;
   #recent = new WeakMap<Uint8Array, Encoded>();
   #recentBytes = 0;
-  /** What was asked for before `recent` began; dropped when that is full. */
+  /** The previous generation, which is dropped when `#recent` fills up. */
   #earlier = new WeakMap<Uint8Array, Encoded>();
-  /** Large ones that are being made: hundreds of watches ask for the same at once. */
+  /** Large encodings in progress. Hundreds of watches may request the same one at once. */
   readonly #making = new Map<Uint8Array, Promise<Encoded>>();
 
   constructor(form: EntryForm) {
@@ -43,12 +44,14 @@ export class EncodedEntries {
     return this.#recent.get(json) ?? this.#keep(json, this.#earlier.get(json) ?? write(read(json)));
   }
 
-  /** Whether it takes more than a turn. */
+  /**
+   * Returns true if the entry is large and not cached, so that it should be encoded incrementally.
+   */
   isLong(json: Uint8Array): boolean {
     return json.length > largeBytes && !this.#recent.has(json) && !this.#earlier.has(json);
   }
 
-  /** The same; a large one is read in a turn of the event loop and written in others, once for all who ask meanwhile. */
+  /** Like `get`, but encodes a large entry incrementally and only once for concurrent callers. */
   async getInTurns(json: Uint8Array): Promise<Encoded> {
     if (!this.isLong(json)) return this.get(json);
     const known = this.#making.get(json);
@@ -85,13 +88,15 @@ export class EncodedEntries {
 
 const decoder = new TextDecoder();
 
-const parse = (text: string): JsonObject => parseOwnJson(text) as JsonObject; // as: what is answered is an object
+// Safe because every response body is a JSON object.
+const parse = (text: string): JsonObject => parseOwnJson(text) as JsonObject;
 
 const ownedKey = '"fieldsV1":';
 
 /**
- * An object, or its metadata if `span` says so. Owned fields are half of many objects and stand in protobuf as the JSON text
- * they are, so they are cut out of it, not parsed and printed again.
+ * Parses the given span: an object or its metadata. The fieldsV1 values make up half of many
+ * objects and are embedded in protobuf as JSON, so they are sliced out instead of being parsed and
+ * serialized again.
  */
 function read(json: Buffer, [start, end]: Span, managed: Span): JsonObject {
   const texts: string[] = [];
@@ -125,13 +130,13 @@ function readObject(json: Uint8Array): JsonObject {
 
 function writeObject(object: JsonObject): Encoded {
   const encoded = encodeObject(object);
-  assert(encoded !== undefined, 'negotiation lets no kind through that has no protobuf');
+  assert(encoded !== undefined, 'protobuf is negotiated only for kinds that support it');
   return encoded;
 }
 
 function* writeObjectInSteps(object: JsonObject): Steps<Encoded> {
   const encoded = yield* encodeInSteps(object);
-  assert(encoded !== undefined, 'as above');
+  assert(encoded !== undefined, 'protobuf is negotiated only for kinds that support it');
   return encoded;
 }
 
@@ -141,7 +146,7 @@ export const wholeObjects: EntryForm = {
   writeInSteps: writeObjectInSteps,
 };
 
-/** The metadata alone; nothing else of the object is parsed. */
+/** Encodes PartialObjectMetadata without parsing the rest of the object. */
 export const metadataAlone = (version: 'v1' | 'v1beta1'): EntryForm => ({
   read: (json) => {
     const { metadata, managedFields = [0, 0] } = metadataSpans(json);
@@ -154,5 +159,5 @@ export const metadataAlone = (version: 'v1' | 'v1beta1'): EntryForm => ({
   }),
 });
 
-/** What is no entry: a Status, a page of discovery. */
+/** Encodes an object that is not a stored entry, such as a Status or a discovery document. */
 export const encodeJson = (json: Uint8Array): Encoded => writeObject(parse(decoder.decode(json)));

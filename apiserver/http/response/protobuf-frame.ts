@@ -1,9 +1,9 @@
-// One event of a watch in protobuf: its length in four bytes, then a meta.v1.WatchEvent, which is not wrapped as other
-// objects are, with the object's whole body in it.
+// Frames one protobuf watch event: a four-byte length, then a meta.v1.WatchEvent. The event has no
+// envelope, but it embeds the object with the object's own envelope.
 import type { WatchEventType } from '../../storage/cache/watch-cache-types.js';
 import { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
 
-/** Length, type and the tags of an event. */
+/** Space for the length prefix, the event type and the field tags. */
 const headBytesMax = 64;
 
 export function protobufFrame(type: WatchEventType, body: Uint8Array): Uint8Array {

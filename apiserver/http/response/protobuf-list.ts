@@ -1,5 +1,6 @@
-// A list in protobuf: ListMeta and the entries' messages. A message begins with its length, so all entries are encoded before
-// the first byte leaves, a few milliseconds at a time; what is not remembered until then is encoded once more.
+// Builds a protobuf list from ListMeta and the encoded entries. The message starts with its length,
+// so all entries are encoded, a few milliseconds at a time, before the first byte is sent. Entries
+// evicted from the cache in the meantime are encoded again.
 import type { Clock } from '../../../store/index.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
 import { largeBytes, laterTurn } from '../../../runtime/scheduler/yield.js';
@@ -12,7 +13,7 @@ import type { EncodedEntries } from './protobuf-cache.js';
 
 const sliceMsMax = 8;
 
-/** Shorter lists leave in one write. */
+/** Lists up to this size are sent in one write. */
 const wholeBytesMax = 64 * 1024;
 
 export interface ProtobufList extends ListHead {
@@ -40,7 +41,7 @@ interface ListFields {
   readonly items: number;
 }
 
-/** All lists have the same two fields; one has them the other way round. */
+/** All lists have these two fields, but meta.k8s.io/v1beta1 swaps their numbers. */
 const fieldsOf = ({ apiVersion }: ListHead): ListFields =>
   apiVersion === 'meta.k8s.io/v1beta1' ? { metadata: 2, items: 1 } : { metadata: 1, items: 2 };
 
@@ -74,7 +75,7 @@ function* chunksOf(
   yield builder.take();
 }
 
-/** Tag, length and so many bytes. */
+/** Returns the encoded size of a field: its tag, its length prefix and `length` bytes. */
 function sizeOfField(length: number): number {
   let size = 2 + length;
   for (let rest = length; rest >= 0x80; rest = Math.floor(rest / 0x80)) size += 1;

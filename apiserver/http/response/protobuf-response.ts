@@ -1,5 +1,5 @@
-// ProtobufAnswers: what render.ts does for JSON, for application/vnd.kubernetes.protobuf. One for each server, as it
-// remembers what it has encoded. Read next: protobuf-cache.ts, protobuf-list.ts, protobuf-frame.ts.
+// Renders responses as application/vnd.kubernetes.protobuf, as render.ts does for JSON. Each server
+// has one instance, which caches the encoded objects.
 import type { Resource } from '../../kinds/resource.js';
 import { largeBytes } from '../../../runtime/scheduler/yield.js';
 import { bodyOf as protobufBodyOf, type Encoded } from '../../schema/protobuf/encode.js';
@@ -15,7 +15,7 @@ import { protobufFrame } from './protobuf-frame.js';
 import { protobufListReply } from './protobuf-list.js';
 import type { WatchForm } from './watch-stream.js';
 
-/** What is being answered, and in which form. */
+/** The resource being returned and the negotiated media type. */
 interface Asked {
   readonly resource: Resource;
   readonly media: MediaChoice;
@@ -65,7 +65,7 @@ export class ProtobufAnswers {
     };
     const write = (event: WatchFrameEvent): Uint8Array => {
       const { bytes } = event.object;
-      // An ERROR carries a Status, whatever form was asked for.
+      // An ERROR event carries a Status, even if PartialObjectMetadata was requested.
       const encode = (): Encoded =>
         event.type === 'ERROR' ? encodeJson(bytes) : entries.get(bytes);
       return event.frames.get(form) ?? frameOf(event, encode());
@@ -84,7 +84,7 @@ export class ProtobufAnswers {
   }
 }
 
-/** Also of errors. */
+/** Encodes a Status response, for success or failure. */
 export const statusInProtobuf = (code: number, status: object): Extract<Reply, { type: 'bytes' }> =>
   bytesReply(code, protobufBodyOf(encodeJson(bodyOf(status))));
 

@@ -1,6 +1,6 @@
-// render: turns what rest/ returns into bytes of the negotiated form: the object itself, its metadata, a
-// table; JSON, indented JSON or YAML. Finished JSON is passed on, never parsed, unless the form needs it.
-// Protobuf has its own ways (protobuf-response.ts).
+// Renders a REST result in the negotiated representation (object, PartialObjectMetadata or Table)
+// and format (JSON, indented JSON or YAML). Serialized JSON is passed through unparsed where
+// possible. Protobuf is delegated to ProtobufRenderer.
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import { metadataSpans } from '../../apimachinery/json/metadata-offsets.js';
 import type { Resource } from '../../kinds/resource.js';
@@ -36,11 +36,11 @@ export interface RenderParts {
   readonly metrics: RequestMetrics;
   readonly protobuf: ProtobufAnswers;
   readonly watchTimeoutMinMs: number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
 }
 
-/** What is being answered: decides kinds and columns. */
+/** The resource being returned, which determines the kinds and table columns. */
 export interface Rendered {
   readonly resource: Resource;
   readonly subresource: string | undefined;
@@ -49,17 +49,19 @@ export interface Rendered {
 
 const nothing: Reply = { type: 'bytes', code: 204, contentType: '', body: new Uint8Array() };
 
-/** YAML has no way to tell where an event ends. */
+/** YAML has no framing for watch events. */
 const watchable = ['application/json', protobufMediaType].map((type) => `${type};stream=watch`);
 
-/** Longer lists, if they have to be made of the entries, are made as the client reads them. */
+/** Longer lists that need conversion are generated as the client reads them. */
 const wholeListMax = 100;
 const wholeListBytesMax = 1024 * 1024;
 
 const sizeOf = ({ entries }: ListPage): number =>
   entries.reduce((total, { bytes }) => total + bytes.length, 0);
 
-/** Objects small enough to be copied for their newline rather than written in two pieces. */
+/**
+ * Objects up to this size are copied to append the newline, instead of being written in two parts.
+ */
 const copiedBytesMax = 64 * 1024;
 
 export function render(
@@ -87,7 +89,7 @@ export function render(
   }
 }
 
-/** What of a large object has to be made waits for a turn of its own. */
+/** Yields to the event loop before converting a large object. */
 function objectInTurn(
   call: Call,
   code: number,
@@ -115,7 +117,10 @@ function objectReply(call: Call, code: number, bytes: Uint8Array, what: Rendered
   }
 }
 
-/** What has to be made of a list, too: as much as one step begins at once, and many who ask would all begin in one turn. */
+/**
+ * Yields before converting a list if needed. The first chunk is built immediately, so many
+ * concurrent requests would otherwise all do that in one event-loop iteration.
+ */
 function listInTurn(
   call: Call,
   page: ListPage,
@@ -124,13 +129,13 @@ function listInTurn(
 ): Reply | Promise<Reply> {
   const answer = (): Reply => listReply(call, page, what, areKept);
   if (what.media.as === undefined && isPlain(call, what.media)) return answer();
-  // Entries that are not kept are made when they are asked how long they are: all of them in this turn.
+  // Measuring uncached entries would serialize all of them at once.
   const bytes = areKept ? sizeOf(page) : Infinity;
   const turn = bytes > largeBytes ? laterTurn() : shareTurn(bytes);
   return turn?.then(answer) ?? answer();
 }
 
-/** `areKept`: the entries' bytes; else they may not all be there at once. */
+/** If `areCached` is false, the entries must not all be serialized at the same time. */
 function listReply(call: Call, page: ListPage, what: Rendered, areKept: boolean): Reply {
   const { media, resource } = what;
   const { version } = media;
@@ -161,7 +166,10 @@ function listReply(call: Call, page: ListPage, what: Rendered, areKept: boolean)
     : finish(call, 200, Buffer.concat([...chunks]), media);
 }
 
-/** `json`: chunks that each end between two items. Whatever the form, each is made when the client has read the last. */
+/**
+ * Streams a list, generating each chunk after the client has read the previous one. The chunks in
+ * `json` must end between items.
+ */
 function longReply(call: Call, json: Iterable<Uint8Array>, { media }: Rendered): Reply {
   if (media.format === 'yaml') {
     const chunks = yamlList(json, media.as === 'Table' ? 'rows' : 'items');
@@ -231,7 +239,7 @@ const tableOptions = (call: Call, { media, subresource }: Rendered): TableOption
 const isPlain = (call: Call, { format, pretty }: MediaChoice): boolean =>
   format === 'json' && !pretty && !prefersPretty(call);
 
-/** `json`: finished compact JSON. */
+/** Formats `json`, which is compact serialized JSON, for the response. */
 function finish(call: Call, code: number, json: Uint8Array, media: MediaChoice): Reply {
   if (media.format === 'yaml') {
     const contentType = 'application/yaml';

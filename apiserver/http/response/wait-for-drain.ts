@@ -1,9 +1,12 @@
-// Waiting for a slow reader.
+// Backpressure for responses to slow clients.
 import type { Writable } from 'node:stream';
 
 const ends = ['drain', 'error', 'close'] as const;
 
-/** Resolves when the response can take more, or when the client has gone. Never rejects: a stream of HTTP/2 has an error then. */
+/**
+ * Resolves when the response drains or the client disconnects. It never rejects, although an HTTP/2
+ * stream reports a disconnect as an error.
+ */
 export async function drained(response: Writable): Promise<void> {
   if (response.destroyed) return;
   await new Promise<void>((resolve) => {

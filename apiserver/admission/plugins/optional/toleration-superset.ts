@@ -1,19 +1,25 @@
-// When one toleration covers another: whatever the other one tolerates, it does, too.
+// Decides whether one toleration is a superset of another, that is, tolerates every taint that the
+// other does.
 import { integer, isSet, text } from '../../../kinds/validation/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 
-/** What counts of a toleration. Texts are numbers, as hundreds of long ones are compared with each other. */
+/**
+ * A toleration prepared for comparison. The key and value are interned as numbers, because hundreds
+ * of long strings may be compared pairwise.
+ */
 export interface Reach {
   readonly toleration: JsonObject;
   readonly key: number;
   readonly value: number;
   readonly effect: string;
   readonly operator: string;
-  /** Infinity: for ever. */
+  /** Infinity if tolerationSeconds is unset. */
   readonly seconds: number;
 }
 
-/** Only what one reader has read may be compared. */
+/**
+ * Returns a function that interns tolerations. Only results of the same function are comparable.
+ */
 export function reachReader(): (toleration: JsonObject) => Reach {
   const numbers = new Map([['', 0]]);
   const numberOf = (word: string): number => {
@@ -47,7 +53,7 @@ export function covers(wide: Reach, narrow: Reach): boolean {
   const hasKey = wide.key === narrow.key || (isForAll && wide.key === 0);
   const hasEffect = wide.effect === narrow.effect || wide.effect === '';
   const isLongEnough = wide.effect !== 'NoExecute' || narrow.seconds <= wide.seconds;
-  // The narrower one must say `Equal`, though that is what no operator means.
+  // The subset must set `Equal` explicitly, although an empty operator means the same.
   const hasValue =
     ['', 'Equal'].includes(wide.operator) &&
     narrow.operator === 'Equal' &&
@@ -55,7 +61,7 @@ export function covers(wide: Reach, narrow: Reach): boolean {
   return hasKey && hasEffect && isLongEnough && (isForAll || hasValue);
 }
 
-/** Without those that another one makes needless, in their order. */
+/** Removes the tolerations that another one makes redundant, preserving order. */
 export const withoutCovered = (all: readonly Reach[]): readonly Reach[] =>
   all.filter(
     (each, index) =>

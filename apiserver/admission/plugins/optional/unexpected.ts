@@ -1,4 +1,5 @@
-// What kube-apiserver's older plugins say without a status of its own: 500 and the bare text.
+// Builds the error that kube-apiserver returns when a plugin fails without a Status: code 500, no
+// reason and the plain message.
 import { ApiError } from '../../../apimachinery/api-error.js';
 
 export const unexpected = (error: unknown): ApiError =>

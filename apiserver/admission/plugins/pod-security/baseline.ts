@@ -1,6 +1,15 @@
-// The controls of the level `baseline`, in the order in which they are told: known ways to the node stay closed.
-// Source: https://kubernetes.io/docs/concepts/security/pod-security-standards/; the words are PodSecurity's.
-import { child, children, flag, integer, isSet, text, texts } from '../../../kinds/validation/field-accessors.js';
+// The checks of the `baseline` level, which prevent known privilege escalations. They are listed in
+// reporting order, and the messages match upstream's PodSecurity plugin.
+// See https://kubernetes.io/docs/concepts/security/pod-security-standards/.
+import {
+  child,
+  children,
+  flag,
+  integer,
+  isSet,
+  text,
+  texts,
+} from '../../../kinds/validation/field-accessors.js';
 import { ownValue } from '../../../apimachinery/json/json.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
@@ -18,7 +27,7 @@ import {
 
 const words = (list: string): ReadonlySet<string> => new Set(list.split(' '));
 
-/** Values that later versions have added: version -> values. */
+/** Maps a minor version to the space-separated values that became allowed in it. */
 type Growing = Readonly<Record<number, string>>;
 const known = (growing: Growing, version: number): ReadonlySet<string> =>
   new Set(
@@ -113,7 +122,10 @@ function hostPorts({ containers }: PodView): Violation | undefined {
       };
 }
 
-/** Kubelets would ask whatever address is named, from where they are. */
+/**
+ * The kubelet would connect to any host that a probe or lifecycle handler names, from the node's
+ * network.
+ */
 function hostsOfHandlers({ containers }: PodView): Violation | undefined {
   const hostsOf = (container: JsonObject): readonly string[] =>
     [
@@ -135,7 +147,7 @@ function hostsOfHandlers({ containers }: PodView): Violation | undefined {
       };
 }
 
-/** One field of the security context that must not have a value. */
+/** Builds a check that forbids a value in the securityContext of the Pod or any container. */
 const context =
   (title: string, isForbidden: (context: JsonObject) => boolean, what: string) =>
   (pod: PodView): Violation | undefined => {
@@ -187,7 +199,7 @@ const seccompFields = context(
   'securityContext.seccompProfile.type to "Unconfined"',
 );
 
-/** Before there was the field. */
+/** Checks the seccomp annotations that predate the seccompProfile field. */
 function seccompAnnotations({ annotations, containers }: PodView): Violation | undefined {
   const prefix = 'container.seccomp.security.alpha.kubernetes.io/';
   const names = containers.map((container) => prefix + text(container, 'name'));

@@ -1,4 +1,5 @@
-// What a namespace's labels ask for: `pod-security.kubernetes.io/enforce=baseline`, `…/enforce-version=v1.30`, and the same for `warn`.
+// Parses a namespace's Pod Security labels, such as `pod-security.kubernetes.io/enforce=baseline`
+// and `pod-security.kubernetes.io/enforce-version=v1.30`, for the enforce, audit and warn modes.
 import { invalid, type FieldError } from '../../../apimachinery/validation/field-error.js';
 import { levels, standardText, type Level, type Standard } from './levels.js';
 
@@ -8,17 +9,17 @@ export const prefix = 'pod-security.kubernetes.io/';
 const modes = ['enforce', 'audit', 'warn'] as const;
 
 export interface Standards {
-  /** A Pod that does not meet it is refused. */
+  /** Pods that violate this standard are rejected. */
   readonly enforce: Standard;
-  /** What does not meet it is noted in the audit log. */
+  /** Violations of this standard are recorded in the audit log. */
   readonly audit: Standard;
-  /** Whoever writes what does not meet it is told so. */
+  /** Violations of this standard are returned to the client as warnings. */
   readonly warn: Standard;
 }
 
 const isLevel = (text: string): text is Level => levels.some((level) => level === text);
 
-/** What nobody can read is refused as the strictest, and no reason to tell anybody anything. */
+/** An invalid level counts as `restricted` for enforce, and as `privileged` for audit and warn. */
 function standardOf(labels: Labels, mode: (typeof modes)[number]): Standard {
   const level = labels[prefix + mode] ?? 'privileged';
   const [, minor] = /^v1\.(\d+)$/.exec(labels[`${prefix}${mode}-version`] ?? '') ?? [];
@@ -32,8 +33,9 @@ export const isStricter = (a: Standard, b: Standard): boolean =>
   levels.indexOf(a.level) > levels.indexOf(b.level);
 
 /**
- * `defaults`: where the labels say nothing. Whose labels enforce something and do not say what to warn of is warned of the same:
- * Deployments are not refused.
+ * Resolves the standard of each mode, using `defaults` for absent labels. If a namespace sets
+ * enforce but not warn, warn is raised to the enforce level, because workloads such as Deployments
+ * are only warned about, never rejected.
  */
 export function standardsOf(own: Labels, defaults: Labels = {}): Standards {
   const labels = { ...defaults, ...own };
@@ -51,7 +53,9 @@ export function standardsOf(own: Labels, defaults: Labels = {}): Standards {
   return { enforce, audit, warn: { level: enforce.level, version } };
 }
 
-/** `enforce=baseline:latest, warn=restricted:v1.30`: what the labels ask for. */
+/**
+ * Summarizes the labels for a message, such as `enforce=baseline:latest, warn=restricted:v1.30`.
+ */
 export const askedBy = (labels: Labels): string =>
   modes
     .filter((mode) => [mode, `${mode}-version`].some((name) => labels[prefix + name] !== undefined))

@@ -1,4 +1,5 @@
-// The levels of the pod security standards, as a namespace's labels name them, each as it was in a version of Kubernetes.
+// Evaluates a Pod against a level of the Pod Security Standards, as defined in a given Kubernetes
+// version.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Steps } from '../../../apimachinery/incremental.js';
 import { baseline } from './baseline.js';
@@ -10,18 +11,18 @@ export type Level = (typeof levels)[number];
 
 export interface Standard {
   readonly level: Level;
-  /** Minor version; undefined: the latest. */
+  /** The Kubernetes minor version, or undefined for `latest`. */
   readonly version: number | undefined;
 }
 
-/** `restricted:latest`, `baseline:v1.20`. */
+/** Formats a standard as `restricted:latest` or `baseline:v1.20`. */
 export const standardText = ({ level, version }: Standard): string =>
   `${level}:${version === undefined ? 'latest' : `v1.${version}`}`;
 
-/** Of more, each control is a step. */
+/** For Pods with more containers than this, evaluation yields before each check. */
 const fewContainers = 500;
 
-/** `pod`: a Pod, or the template of one. */
+/** Returns the violations of a Pod or Pod template. */
 export function* violations(
   pod: JsonObject | undefined,
   { level, version = Infinity }: Standard,

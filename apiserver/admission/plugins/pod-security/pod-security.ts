@@ -1,8 +1,13 @@
-// PodSecurity: a Pod must meet the standard that its namespace's labels name; of others, and of what makes Pods, there is a warning.
+// The PodSecurity plugin. Rejects Pods that violate the enforce level of their namespace, and
+// applies the warn and audit levels to Pods and to workload resources.
 import { child, sameMeaning, valueAt } from '../../../kinds/validation/field-accessors.js';
 import { forbidden } from '../../../apimachinery/api-error.js';
 import { invalidObject } from '../../../apimachinery/validation/field-error.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apimachinery/kube-object.js';
 import { nowOrInLaterTurns } from '../../../../runtime/scheduler/yield.js';
 import { shownName, type AdmissionPlugin, type AdmissionRequest } from '../../chain.js';
 import type { Lookup, LookupIn } from '../../listers.js';
@@ -14,7 +19,7 @@ import { noSettings, type Settings } from './settings.js';
 const namespaces = { group: '', version: 'v1', plural: 'namespaces' };
 const pods = { group: '', version: 'v1', plural: 'pods' };
 
-/** Where the template of their Pods is. */
+/** The usual path of the Pod template in a workload resource. */
 const template = ['spec', 'template'];
 const templates: Readonly<Record<string, readonly string[]>> = {
   podtemplates: ['template'],
@@ -55,9 +60,9 @@ export function podSecurity(
       }
       const labels = (await look(namespaces, namespace))?.labels ?? {};
       const standards = standardsOf(labels, settings.defaults);
-      // Whoever applies a workload anew hears what the namespace has come to ask for.
+      // Only Pods skip unchanged updates. Reapplying a workload warns about the current policy.
       if (isPod && !isChanged(judged, request.oldObject)) return;
-      // First: what is refused is noted, too.
+      // Audit first, so that rejected Pods are recorded too.
       await note(request, judged, standards.audit);
       if (isPod) await demand(request, judged, standards.enforce);
       await warn(request, judged, standards.warn);
@@ -65,7 +70,10 @@ export function podSecurity(
   };
 }
 
-/** What else an update can change makes a Pod no more dangerous: its gates, where it may run, how long it may take. */
+/**
+ * Updates to other mutable fields (scheduling gates, placement, deadline) cannot make a Pod less
+ * secure.
+ */
 const judgedFields = ['containers', 'initContainers', 'ephemeralContainers'];
 
 function isChanged(pod: JsonObject, old: KubeObject | undefined): boolean {
@@ -104,7 +112,10 @@ async function warn(request: AdmissionRequest, pod: JsonObject, standard: Standa
     );
 }
 
-/** Labels that say nothing are refused; who makes a namespace stricter is told which Pods in it would not get in today. */
+/**
+ * Rejects invalid Pod Security labels. When the enforce level is tightened, warns about the
+ * existing Pods that violate it.
+ */
 async function judgeLabels(
   request: AdmissionRequest,
   namespace: KubeObject,
@@ -125,7 +136,7 @@ async function judgeLabels(
   }
   const [{ enforce }, old] = [labels, before].map((each) =>
     standardsOf(each, settings.defaults),
-  ) as [Standards, Standards]; // as: one of each
+  ) as [Standards, Standards]; // Safe because two label sets are mapped.
   if (request.oldObject === undefined || !isNarrower(enforce, old.enforce)) return;
   const names = new Map<string, string[]>();
   for await (const pod of lookIn(pods, name)) {

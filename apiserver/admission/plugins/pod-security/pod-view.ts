@@ -1,19 +1,26 @@
-// A Pod as the checks of the pod security standards look at it, and how they name those who break one: `pod and containers "a", "b"`.
-import { child, children, optionalFlag, text, textMap } from '../../../kinds/validation/field-accessors.js';
+// The view of a Pod that Pod Security checks use, and helpers that name the violators in messages,
+// such as `pod and containers "a", "b"`.
+import {
+  child,
+  children,
+  optionalFlag,
+  text,
+  textMap,
+} from '../../../kinds/validation/field-accessors.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 
 export interface PodView {
   readonly annotations: Readonly<Record<string, string>>;
   readonly spec: JsonObject;
   readonly securityContext: JsonObject;
-  /** Those that prepare it first, those that look into it last. */
+  /** Init containers, then regular containers, then ephemeral containers. */
   readonly containers: readonly JsonObject[];
   readonly isWindows: boolean;
-  /** `hostUsers: false` */
+  /** True if the Pod runs in a user namespace (`hostUsers: false`). */
   readonly hasOwnUsers: boolean;
 }
 
-/** `pod`: a Pod, or the template of one. */
+/** Builds the view of a Pod or Pod template. */
 export function viewOf(pod: JsonObject | undefined): PodView {
   const spec = child(pod, 'spec') ?? {};
   return {
@@ -37,11 +44,11 @@ export interface Violation {
 }
 
 export interface Control {
-  /** One of `restricted` takes the place of that of `baseline`. */
+  /** A `restricted` check overrides the `baseline` check with the same name. */
   readonly name: string;
-  /** Minor version. */
+  /** The Kubernetes minor version that introduced the check. */
   readonly since?: number;
-  /** The level at which it does not count, since 1.35, for a Pod whose root is nobody on the node (`hostUsers: false`). */
+  /** The level at which, since 1.35, the check is skipped for Pods in a user namespace. */
   readonly sparesOwnUsersAt?: 'baseline' | 'restricted';
   readonly find: (pod: PodView, version: number) => Violation | undefined;
 }
@@ -49,24 +56,24 @@ export interface Control {
 export const quoted = (values: Iterable<string>): string =>
   [...values].map((value) => JSON.stringify(value)).join(', ');
 
-/** Each once, in the order of their letters. */
+/** Deduplicates and sorts the values. */
 export const distinct = (values: Iterable<string>): readonly string[] =>
   [...new Set(values)].sort();
 
 export const namesOf = (items: readonly JsonObject[]): readonly string[] =>
   items.map((item) => text(item, 'name'));
 
-/** `container "a"`, `containers "a", "b"`. */
+/** Formats named items as `container "a"` or `containers "a", "b"`. */
 export const counted = (word: string, items: readonly JsonObject[]): string =>
   `${word}${items.length === 1 ? '' : 's'} ${quoted(namesOf(items))}`;
 
-/** Those that say it themselves. */
+/** Records whether the Pod itself sets a value, and which containers do. */
 export interface Setters {
   readonly pod: boolean;
   readonly containers: readonly JsonObject[];
 }
 
-/** Who has something forbidden in his security context. */
+/** Finds the securityContexts that contain a forbidden value. */
 export const settersOf = (
   { securityContext, containers }: PodView,
   isForbidden: (context: JsonObject) => boolean,

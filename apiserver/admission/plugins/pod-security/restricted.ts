@@ -1,4 +1,5 @@
-// The controls that the level `restricted` has beside those of `baseline`, or in place of them: a Pod must give up what it does not need.
+// The checks that the `restricted` level adds to or overrides in `baseline`. They require a Pod to
+// drop privileges explicitly.
 import {
   child,
   children,
@@ -24,7 +25,7 @@ import {
   type Violation,
 } from './pod-view.js';
 
-/** Since 1.25 Windows has no part in what only Linux knows. */
+/** Since 1.25, Windows Pods are exempt from Linux-only checks. */
 const onLinux =
   (find: Control['find']): Control['find'] =>
   (pod, version) =>

@@ -1,5 +1,5 @@
-// What the administrator says of pod security for all namespaces (PodSecurityConfiguration): standards for those whose labels say
-// nothing, and who is exempt.
+// Parses the cluster-wide PodSecurityConfiguration: default standards for unlabeled namespaces, and
+// exemptions.
 import { child, text, texts } from '../../../kinds/validation/field-accessors.js';
 import { checkFields, struct, texts as fieldsOfText } from '../../../apimachinery/config-file.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
@@ -7,9 +7,9 @@ import type { AdmissionRequest } from '../../chain.js';
 import { labelErrors, prefix } from './labels.js';
 
 export interface Settings {
-  /** As a namespace's labels would say it. */
+  /** The defaults, in the form of namespace labels. */
   readonly defaults: Readonly<Record<string, string>>;
-  /** Why the standards do not count; undefined: they do. */
+  /** Returns the kind of exemption that applies, or undefined if there is none. */
   exemptionOf(request: AdmissionRequest, pod: JsonObject): string | undefined;
   isExempt(namespace: string): boolean;
 }
@@ -27,7 +27,7 @@ const versions = ['v1', 'v1beta1', 'v1alpha1'].map(
 const standards = ['enforce', 'audit', 'warn'].flatMap((mode) => [mode, `${mode}-version`]);
 const names = { list: 'string' } as const;
 
-/** A standard that is mistyped would be none. */
+/** Unknown fields are rejected, because a misspelled mode would silently enforce nothing. */
 const shape = struct('PodSecurityConfiguration', {
   defaults: struct('PodSecurityDefaults', fieldsOfText(...standards)),
   exemptions: struct('PodSecurityExemptions', {
@@ -35,7 +35,7 @@ const shape = struct('PodSecurityConfiguration', {
   }),
 });
 
-/** Throws an Error that says what is wrong. */
+/** Throws if the configuration is invalid. */
 export function readSettings(configuration: JsonObject): Settings {
   const { apiVersion, kind } = configuration;
   if (kind !== 'PodSecurityConfiguration' || !versions.some((version) => version === apiVersion))

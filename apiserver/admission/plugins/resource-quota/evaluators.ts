@@ -1,27 +1,37 @@
-// What an object uses of a quota, by its kind: Pods, Services, claims of storage and of devices in many ways, all others by
-// their number. A new kind of which more is counted is a row in `measures`.
+// Quota evaluators, which compute an object's usage. Pods, Services, PVCs and ResourceClaims have
+// their own entries in `evaluators`. All other resources use object counts.
 import { qualifiedName } from '../../../apimachinery/api-error.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apimachinery/kube-object.js';
 import { quantityValue, type Quantity } from '../../../apimachinery/quantity.js';
 import { classOf } from '../../../kinds/core/persistent-volume-claim/columns.js';
 import type { Resource } from '../../../kinds/resource.js';
-import { child, children, integer, optionalFlag, text } from '../../../kinds/validation/field-accessors.js';
+import {
+  child,
+  children,
+  integer,
+  optionalFlag,
+  text,
+} from '../../../kinds/validation/field-accessors.js';
 import { quantityOf } from '../../../kinds/validation/quantities.js';
 import type { AdmissionRequest } from '../../chain.js';
 import { isChargedUpdate, isPodName, missingAmounts, podUsage } from './pod-usage.js';
 
-/** By the names that quotas have for them. */
+/** Quantities by quota resource name. */
 export type Amounts = Map<string, Quantity>;
 
 export interface Measure {
-  /** Whether a quota of this name counts such objects. */
+  /** Returns true if this evaluator tracks the quota resource name. */
   readonly counts: (name: string) => boolean;
   readonly usage: (object: KubeObject, nowMs: number) => Amounts;
-  /** An update may change what is used. */
+  /** True if an update can change the object's usage. */
   readonly changes: boolean;
-  /** Of those, which are refused when they ask for too much; absent: none. */
+  /** Returns true for the updates that are checked against quota. If absent, none are. */
   readonly isChecked?: (request: AdmissionRequest) => boolean;
-  /** What an object must say, of the names that a quota counts: the end of a sentence. */
+  /** Returns an error message if the object omits a value that a quota on `names` requires. */
   readonly missing?: (object: KubeObject, names: readonly string[]) => string | undefined;
 }
 
@@ -33,7 +43,7 @@ const one = units(1);
 
 const isPlainUpdate = ({ subresource }: AdmissionRequest): boolean => subresource === undefined;
 
-/** Names from before `count/…`. */
+/** Resources with an object-count quota name that predates the `count/` prefix. */
 const oldNames = new Set(['configmaps', 'resourcequotas', 'replicationcontrollers', 'secrets']);
 
 const serviceNames = ['services', 'services.nodeports', 'services.loadbalancers'];
@@ -74,7 +84,7 @@ const measures: Readonly<Record<string, Measure>> = {
 
 const known = new WeakMap<Resource, Measure>();
 
-/** Undefined: no quota counts it. */
+/** Returns the evaluator for a resource, or undefined if quotas cannot count it. */
 export function measureOf(resource: Resource): Measure | undefined {
   const { scope, plural, virtual } = resource;
   if (scope !== 'Namespaced' || plural === 'events' || virtual) return undefined;
@@ -120,14 +130,14 @@ function claimUsage(claim: KubeObject): Amounts {
   charge('persistentvolumeclaims', one);
   const asked = quantityOf(child(claim, 'spec', 'resources', 'requests')?.['storage']);
   if (asked === undefined) return used;
-  // While it grows, what is set aside for it already may be more.
+  // During an expansion, the allocated storage can exceed the request.
   const allocated = quantityOf(child(claim, 'status', 'allocatedResources')?.['storage']);
   const most = allocated !== undefined && allocated.nano > asked.nano ? allocated : asked;
   charge('requests.storage', { ...most, nano: quantityValue(most) * 10n ** 9n });
   return used;
 }
 
-/** As many as one request can be given. */
+/** The maximum number of devices that one request can be allocated. */
 const devicesMax = 32;
 
 function deviceUsage(claim: KubeObject): Amounts {

@@ -1,5 +1,5 @@
-// What may be used only under a quota that counts it: `limitedResources` of a ResourceQuotaConfiguration. Without it, what no quota names
-// is free.
+// Implements `limitedResources` of ResourceQuotaConfiguration: resources that may be consumed only
+// if a quota covers them. By default, a resource that no quota names is unlimited.
 import { compareText } from '../../../apimachinery/utf8-compare.js';
 import { qualifiedName } from '../../../apimachinery/api-error.js';
 import { checkFields, struct, texts as fieldsOfText } from '../../../apimachinery/config-file.js';
@@ -11,9 +11,9 @@ import type { Charged, Quota } from './quota.js';
 import { isWithin, scopesIn, type Scope } from './scopes.js';
 
 export interface Limited {
-  /** As errors name it: `pods`. */
+  /** The group-qualified resource name, such as `pods`. */
   readonly kind: string;
-  /** Parts of names that quotas have: `requests.example.com/gpu`. */
+  /** Substrings of quota resource names (`matchContains`), such as `requests.example.com/gpu`. */
   readonly names: readonly string[];
   readonly scopes: readonly Scope[];
 }
@@ -35,7 +35,7 @@ const shape = struct('ResourceQuotaConfiguration', {
   },
 });
 
-/** Throws an Error that says what is wrong. */
+/** Throws if the configuration is invalid. */
 export function readLimited(configuration: JsonObject): readonly Limited[] {
   const { apiVersion, kind } = configuration;
   if (kind !== 'ResourceQuotaConfiguration' || apiVersion !== version)
@@ -48,7 +48,9 @@ export function readLimited(configuration: JsonObject): readonly Limited[] {
   }));
 }
 
-/** Why the object may not be there; undefined: quotas count all of it that has to be counted. */
+/**
+ * Returns an error message if the object consumes a limited resource or scope that no quota covers.
+ */
 export function uncounted(
   resource: Resource,
   { object, usage }: Charged,

@@ -1,9 +1,15 @@
-// What a Pod uses of a quota: what it asks for until it has ended, its number as long as it is there.
+// Computes a Pod's quota usage. Its requests and limits count until it terminates, and `count/pods`
+// counts it for as long as it exists.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import type { Quantity } from '../../../apimachinery/quantity.js';
 import { parseTime } from '../../../apimachinery/time.js';
 import { podCharges } from '../../../kinds/core/pod/effective-resources.js';
-import { child, children, optionalInteger, text } from '../../../kinds/validation/field-accessors.js';
+import {
+  child,
+  children,
+  optionalInteger,
+  text,
+} from '../../../kinds/validation/field-accessors.js';
 import { isHugePages, isNative } from '../../../kinds/validation/resource-names.js';
 import type { AdmissionRequest } from '../../chain.js';
 
@@ -50,25 +56,28 @@ function hasEnded(pod: KubeObject, nowMs: number): boolean {
   return phase === 'Succeeded' || phase === 'Failed' || nowMs > stuckFromMs(pod);
 }
 
-/** From then on a Pod that should be gone counts no more: its node may be lost. */
+/**
+ * Returns the time at which a deleted Pod's grace period ends. After that it is no longer charged,
+ * because its node may be lost.
+ */
 export function stuckFromMs({ metadata }: KubeObject): number {
   const { deletionTimestamp, deletionGracePeriodSeconds } = metadata;
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds === undefined) return Infinity;
   return (parseTime(deletionTimestamp) ?? Infinity) + deletionGracePeriodSeconds * 1000;
 }
 
-/** It has a deadline: quotas call such Pods Terminating. */
+/** The Terminating quota scope matches Pods that set activeDeadlineSeconds. */
 export const isTerminating = (pod: JsonObject): boolean =>
   (optionalInteger(pod, 'spec', 'activeDeadlineSeconds') ?? -1) >= 0;
 
-/** Of a Pod's updates those that ask for more, or bring it under another quota. */
+/** Returns true for Pod updates that can increase usage or move the Pod to another quota scope. */
 export function isChargedUpdate({ subresource, object, oldObject }: AdmissionRequest): boolean {
   if (subresource === 'resize') return true;
   if (subresource !== undefined || object === undefined || oldObject === undefined) return false;
   return isTerminating(object) !== isTerminating(oldObject);
 }
 
-/** Each container must say these, where a quota counts them. */
+/** If a quota tracks one of these resources, every container must specify it. */
 const demanded = [
   'cpu',
   'memory',

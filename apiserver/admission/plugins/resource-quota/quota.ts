@@ -1,4 +1,4 @@
-// Quota: a ResourceQuota as it is compared with: its limits, what of them is in use, and whom it counts.
+// A parsed ResourceQuota with its hard limits, usage and scopes.
 import { equalJson } from '../../../apimachinery/json/json.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { child } from '../../../kinds/validation/field-accessors.js';
@@ -12,12 +12,12 @@ export const resourceQuotas = { group: '', version: 'v1', plural: 'resourcequota
 
 export interface Quota {
   readonly name: string;
-  /** What it limits, as the controller has seen it last. */
+  /** status.hard: the limits that the quota controller last observed. */
   readonly hard: Amounts;
   readonly used: Amounts;
-  /** What it is to limit. */
+  /** The resource names in spec.hard. */
   readonly wanted: readonly string[];
-  /** False: the controller has to count first what is there. */
+  /** False until the quota controller has computed the usage for the current spec. */
   readonly isCounted: boolean;
   readonly scopes: readonly Scope[];
 }
@@ -42,7 +42,7 @@ function readQuota(object: KubeObject): Quota {
   };
 }
 
-/** What an object uses is the same for all quotas: it is found out once, if one of them counts the object. */
+/** An object's quota usage. It is the same for all quotas, so it is computed lazily and once. */
 export class Charged {
   readonly object: KubeObject;
   readonly #measure: Measure;
@@ -59,7 +59,10 @@ export class Charged {
     return (this.#usage ??= this.#measure.usage(this.object, this.#nowMs));
   }
 
-  /** Of this quota, at most: more may be in it than the quota limits. */
+  /**
+   * Returns the usage if the object is in the quota's scopes. It may include resources that the
+   * quota does not limit.
+   */
   by({ scopes }: Quota): Amounts {
     return isWithin(this.object, scopes) ? this.usage : nothing;
   }

@@ -1,5 +1,6 @@
-// ResourceQuota: refuses what would use more than a quota of the namespace has left. What is used is written with the object
-// itself (usage-tracker.ts), and only if all quotas still are as they were judged by here.
+// The ResourceQuota plugin. Rejects writes that would exceed a quota of the namespace. The new
+// usage is committed together with the object, and only if the quotas are unchanged since this
+// check.
 import { forbidden } from '../../../apimachinery/api-error.js';
 import { compareText } from '../../../apimachinery/utf8-compare.js';
 import { addQuantities, formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
@@ -12,13 +13,12 @@ import { measureOf, type Amounts, type Measure } from './evaluators.js';
 import { Charged, quotaOf, resourceQuotas, type Quota } from './quota.js';
 import { isWithin } from './scopes.js';
 
-/** What it judges by. */
 interface Judging {
   readonly lookAll: LookupAll;
   readonly limited: readonly Limited[];
 }
 
-/** `limited`: what may be used only under a quota. */
+/** `limited` lists the resources that may be consumed only under a covering quota. */
 export function resourceQuota(
   lookAll: LookupAll,
   limited: readonly Limited[] = [],
@@ -39,7 +39,10 @@ export function resourceQuota(
   };
 }
 
-/** Many write at once under a quota: who was late is judged again, and nothing else of his write is. */
+/**
+ * Checks the quotas and returns the precondition for the write. Conflicts on a quota are common, so
+ * after one only this check is repeated, not the whole write.
+ */
 function judge(
   request: AdmissionRequest,
   measure: Measure,
@@ -68,7 +71,7 @@ function check(
   const { object, oldObject } = request;
   const is = object && new Charged(measure, object, beforeAll);
   const was = oldObject && new Charged(measure, oldObject, beforeAll);
-  // An update that uses no more than before stays as free as it was.
+  // An update that does not increase usage needs no covering quota.
   if (limited.length > 0 && is !== undefined && more(is.usage, was?.usage).size > 0) {
     const why = uncounted(request.resource, is, measure, entries.map(quotaOf), limited);
     if (why !== undefined) throw forbidden(request.resource, shownName(request), why);
@@ -80,7 +83,7 @@ function check(
   return entries.length === 0 ? withoutQuotas(asSeen) : unchanged(asSeen);
 }
 
-/** No object is so late that it counts no more. */
+/** Evaluating usage at time 0 means that no Pod is past its deletion grace period. */
 const beforeAll = 0;
 
 function problemWith(
@@ -108,7 +111,7 @@ function problemWith(
 
 const none: Quantity = { nano: 0n, format: 'DecimalSI' };
 
-/** What the object uses beyond what it used before. */
+/** Returns the increases in usage from `before` to `after`. */
 function more(after: Amounts, before?: Amounts): Amounts {
   const asked: Amounts = new Map();
   for (const [name, amount] of after) {

@@ -1,4 +1,5 @@
-// Scopes narrow a quota to some Pods, or to some claims of storage. Of all other objects none is within any.
+// Quota scopes, which restrict a ResourceQuota to certain Pods or PVCs. Objects of other kinds
+// match no scope.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.js';
 import { qosClassOf } from '../../../kinds/core/pod/pod-resources.js';
@@ -54,7 +55,7 @@ const tests: Readonly<Record<string, Readonly<Record<string, Test>>>> = {
   },
 };
 
-/** By the names of the classes that the object has, '' for none: one of them is enough. */
+/** Returns true if any of the object's class names matches the selector. '' means no class. */
 function isChosen({ name: key, operator, values }: Scope, classes: readonly string[]): boolean {
   const names = classes.filter((name) => name !== '');
   if (operator === 'Exists') return names.length > 0;
@@ -65,7 +66,7 @@ function isChosen({ name: key, operator, values }: Scope, classes: readonly stri
   return names.some((name) => selector.matches({ [key]: name }));
 }
 
-/** Its affinity asks about Pods of other namespaces. */
+/** Returns true if a Pod affinity or anti-affinity term selects other namespaces. */
 function looksElsewhere(pod: KubeObject): boolean {
   const affinity = child(pod, 'spec', 'affinity');
   return ['podAffinity', 'podAntiAffinity'].some((kind) => {

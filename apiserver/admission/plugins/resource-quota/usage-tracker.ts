@@ -1,6 +1,6 @@
-// Ledger: every write of an object says in the same transaction what the quotas of its namespace have in use after it, whoever
-// writes and whatever becomes of the object. So a quota that was counted once stays right, and one that is being counted
-// changes with everything that would make the count wrong.
+// Tracks ResourceQuota usage. Every write of an object updates status.used of its namespace's
+// quotas in the same transaction. Usage therefore stays correct after the initial count, and a
+// write during a recount changes the quota, which invalidates that count.
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { formatQuantity, type Quantity } from '../../../apimachinery/quantity.js';
 import type { Catalog } from '../../../kinds/resource-registry.js';
@@ -23,7 +23,7 @@ interface Parts {
   readonly clock: Clock;
 }
 
-/** Undefined: no quota counts such objects. `key`: where the object lies. */
+/** Returns undefined if no quota can count this resource. `key` is the object's storage key. */
 export function ledgerOf(
   { catalog, caches, clock }: Parts,
   resource: Resource,
@@ -50,8 +50,9 @@ export function ledgerOf(
 }
 
 /**
- * Of a quota: the line of all who write under the quotas of its namespace, and so write it. Whoever stood in another
- * would lose to them for as long as they go on.
+ * For a ResourceQuota, returns the lock key shared by all writes under the namespace's quotas,
+ * which also update it. Under a different lock, a write of the quota would keep losing conflicts to
+ * them.
  */
 export function quotaLine(
   { caches }: Pick<Parts, 'caches'>,
@@ -67,7 +68,7 @@ interface WithoutQuotas extends Guard {
   readonly isWithoutQuotas: true;
 }
 
-/** Of a write that rests on there being no quota: nothing else needs to be said of it. */
+/** A precondition that the namespace still has no quotas. Such a write needs no usage tracking. */
 export const withoutQuotas = (asSeen: RangeCondition): WithoutQuotas => ({
   ...unchanged(asSeen),
   isWithoutQuotas: true,
@@ -83,18 +84,21 @@ interface Write {
   readonly codec: Codec;
 }
 
-/** A transaction holds 128 operations, and others need some. Of more quotas the controller counts the rest a second later. */
+/**
+ * A transaction is limited to 128 operations, some of which are needed elsewhere. The quota
+ * controller recounts any further quotas a second later.
+ */
 const entriesMax = 64;
 
 function enter({ entries, unchanged: asSeen }: Found, write: Write): Guard {
   const guard = unchanged(asSeen);
   if (entries.length === 0) return guard;
   const also = entries
-    // A quota may count quotas: what is being written cannot be written twice.
+    // A quota may count quotas, and a transaction cannot write the same key twice.
     .filter((entry) => entry.key !== write.key)
     .flatMap((entry) => entryIn(entry, write) ?? [])
     .slice(0, entriesMax);
-  // One that is gone by now must not come back.
+  // Require each quota's revision, so that the update cannot recreate a deleted quota.
   const held = also.map(({ key, revision }) => ({ key, revision }));
   const line = also.length === 0 ? undefined : asSeen.below;
   return { ...guard, conditions: [asSeen, ...held], also: also.map(({ op }) => op), line };
@@ -113,7 +117,7 @@ function entryIn(entry: StoredEntry, write: Write): Rewritten | undefined {
   const object = entry.parse();
   for (const [name, amount] of change) {
     const known = quota.used.get(name);
-    if (known === undefined) continue; // still to be counted
+    if (known === undefined) continue; // The controller has not counted this resource yet.
     ensure(ensure(object, 'status'), 'used')[name] = formatQuantity(sum(known, amount));
   }
   const value = write.codec.encode(object);
@@ -121,7 +125,7 @@ function entryIn(entry: StoredEntry, write: Write): Rewritten | undefined {
   return { key, revision, op: { type: 'put', key: encodeKey(key), value } };
 }
 
-/** Of what the quota limits, or is to limit. */
+/** Returns the change in usage for the resources in the quota's spec.hard or status.used. */
 function changeOf(quota: Quota, write: Write): Amounts {
   const change: Amounts = new Map();
   const names = new Set([...quota.wanted, ...quota.used.keys()].filter(write.measure.counts));
@@ -137,7 +141,7 @@ function changeOf(quota: Quota, write: Write): Amounts {
 
 const none: Quantity = { nano: 0n, format: 'DecimalSI' };
 
-/** Never below nothing: the controller mends what went wrong before. */
+/** Clamps the sum at zero. The quota controller corrects any earlier drift. */
 function sum(used: Quantity, change: Quantity): Quantity {
   const nano = used.nano + change.nano;
   return { nano: nano < 0n ? 0n : nano, format: used.nano === 0n ? change.format : used.format };
