@@ -1,4 +1,5 @@
-// Conditions in an object's status: one a type, its time the last change of its status.
+// Helpers for `status.conditions`. There is one condition per type, and its lastTransitionTime
+// changes only when its status does.
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { children, ensure, text } from '../kinds/validation/field-accessors.js';
 
@@ -9,7 +10,7 @@ export interface Condition {
   readonly message: string;
 }
 
-/** `now` is RFC 3339. Returns whether anything changed. */
+/** Adds or updates a condition. `now` is an RFC 3339 time. Returns true if anything changed. */
 export function setCondition(object: KubeObject, now: string, condition: Condition): boolean {
   const conditions = children(object, 'status', 'conditions');
   const old = conditions.find((other) => text(other, 'type') === condition.type);
@@ -26,7 +27,7 @@ export function setCondition(object: KubeObject, now: string, condition: Conditi
   return true;
 }
 
-/** Returns whether there was one. */
+/** Removes a condition. Returns true if it was present. */
 export function removeCondition(object: KubeObject, type: string): boolean {
   const conditions = children(object, 'status', 'conditions');
   const others = conditions.filter((other) => text(other, 'type') !== type);
@@ -35,7 +36,7 @@ export function removeCondition(object: KubeObject, type: string): boolean {
   return true;
 }
 
-/** Whether the one that is there says what is to be said; both may be absent. */
+/** Compares status, reason and message. Two absent conditions are equivalent. */
 export const isSame = (old: JsonObject | undefined, wanted: Condition | undefined): boolean =>
   text(old, 'status') === (wanted?.status ?? '') &&
   text(old, 'reason') === (wanted?.reason ?? '') &&

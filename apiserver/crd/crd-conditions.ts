@@ -1,5 +1,5 @@
-// What a definition's status says of it beside its names: whether it is served, whether its schemas are structural,
-// whether its group was approved. Reasons and words are those of apiextensions' controllers.
+// Computes the Established and NonStructuralSchema conditions of a CRD. Reasons and messages match
+// the controllers of apiextensions-apiserver.
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { structuralErrors } from '../schema/structural/structural.js';
@@ -8,7 +8,10 @@ import { child, children, flag, text } from '../kinds/validation/field-accessors
 import type { Condition } from './conditions.js';
 import { conditionOf, isConditionTrue } from './crd.js';
 
-/** `isAccepted`: it has the names it asks for. Once established, always established. */
+/**
+ * Returns the Established condition to set. `isAccepted` is true if all requested names were
+ * accepted. Returns undefined for an established CRD, because the condition never reverts.
+ */
 export function establishedCondition(
   object: KubeObject,
   isAccepted: boolean,
@@ -25,13 +28,14 @@ export function establishedCondition(
   return { type, status: 'True', reason: 'InitialNamesAccepted', message };
 }
 
-/** Base64 of PEM; '' when there is none. */
+/** Returns the conversion webhook's CA bundle as base64-encoded PEM, or '' if there is none. */
 export const conversionBundle = (object: KubeObject): string =>
   text(object, 'spec', 'conversion', 'webhook', 'clientConfig', 'caBundle');
 
 /**
- * Whether `structureCondition` may have something to say. What is refused when it is written can only come from older
- * servers, by a backup or straight into the store.
+ * Returns true if `nonStructuralSchemaCondition` needs to be computed. Validation rejects
+ * non-structural schemas, so they can only come from an older server, through a backup or a direct
+ * write to the store.
  */
 export const mayLackStructure = (object: KubeObject): boolean =>
   !isConditionTrue(object, 'Established') ||
@@ -40,7 +44,7 @@ export const mayLackStructure = (object: KubeObject): boolean =>
 
 export const nonStructural = 'NonStructuralSchema';
 
-/** Undefined: its schemas are structural. */
+/** Returns the NonStructuralSchema condition, or undefined if all schemas are structural. */
 export function structureCondition(object: KubeObject): Condition | undefined {
   const spec = child(object, 'spec');
   const errors: FieldError[] = [];
@@ -62,5 +66,8 @@ export function structureCondition(object: KubeObject): Condition | undefined {
   };
 }
 
-/** Upstream tells them all; a condition is part of an object that has to fit into the store. */
+/**
+ * kube-apiserver lists every violation. The list is truncated here so that the CRD still fits in
+ * the store.
+ */
 const errorsMax = 100;

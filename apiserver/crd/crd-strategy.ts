@@ -1,5 +1,5 @@
-// What data cannot say about CustomResourceDefinitions: names the server completes, what each update keeps, the
-// finalizer that holds a definition until its instances are gone. Checks are in apiserver/crd/validation/spec.ts.
+// The REST strategy for CRDs: defaulting, validation, immutable fields, and the finalizer that
+// keeps a CRD until its custom resources are deleted.
 import { invalid, required, type FieldError } from '../apimachinery/validation/field-error.js';
 import { cloneJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -86,7 +86,10 @@ function applyDefaults(object: KubeObject): void {
   if (texts(object, 'status', 'storedVersions').length === 0) rememberStorageVersion(object);
 }
 
-/** What was once the storage version may still lie in the store. */
+/**
+ * Adds the storage version to `status.storedVersions`, which lists every version that may still be
+ * in the store.
+ */
 function rememberStorageVersion(object: KubeObject): void {
   const status = ensure(object, 'status');
   const storage = children(object, 'spec', 'versions').find((version) => flag(version, 'storage'));
@@ -138,7 +141,10 @@ function preserveErrors(object: KubeObject): FieldError[] {
   return [invalid('spec.preserveUnknownFields', true, why)];
 }
 
-/** What is served and had a good bundle, or none, keeps it so; before that anything goes, and is told in the status. */
+/**
+ * Rejects an invalid CA bundle only if the CRD is established and its old bundle was valid or
+ * absent. Before it is established, the problem is reported in its status instead.
+ */
 function bundleErrors(object: KubeObject, old: KubeObject): FieldError[] {
   const bundle = conversionBundle(object);
   const problem = bundleProblem(bundle);
@@ -152,7 +158,7 @@ export const approvalAnnotation = 'api-approved.kubernetes.io';
 export const isProtectedGroup = (group: string): boolean =>
   /(^|\.)(k8s|kubernetes)\.io$/.test(group);
 
-/** Groups of the Kubernetes community need a link to their review. */
+/** Requires the approval annotation on CRDs in the k8s.io and kubernetes.io groups. */
 function approvalErrors(object: KubeObject, old: KubeObject | undefined): FieldError[] {
   const group = text(object, 'spec', 'group');
   const value = object.metadata.annotations?.[approvalAnnotation] ?? '';

@@ -1,5 +1,5 @@
-// CustomDefinition: a CustomResourceDefinition object read once into the shape the rest of custom/ works with.
-// What is absent reads as Go's zero value; the strategy has validated the object before it was stored.
+// A typed view of a stored CRD. Absent fields read as Go's zero values. The object was validated
+// before it was stored.
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import type { ScalePaths } from '../kinds/resource.js';
@@ -41,7 +41,7 @@ export interface CustomVersion {
   readonly hasStatus: boolean;
   readonly scale: ScalePaths | undefined;
   readonly columns: readonly CustomColumn[];
-  /** Paths with a leading dot. */
+  /** JSONPaths, each with a leading dot. */
   readonly selectableFields: readonly string[];
 }
 
@@ -51,13 +51,16 @@ export interface CustomDefinition {
   readonly scope: 'Namespaced' | 'Cluster';
   readonly names: CustomNames;
   readonly acceptedNames: CustomNames;
-  /** What its types are called by: its kind, unless those of another definition are. */
+  /**
+   * The kind used in the names of this CRD's schemas. It is the accepted kind, unless another CRD's
+   * schemas already use that name.
+   */
   readonly typeKind: string;
   readonly versions: readonly CustomVersion[];
-  /** Undefined: versions differ in their name only. */
+  /** Undefined for the None strategy, where versions differ only in `apiVersion`. */
   readonly conversion:
     { readonly client: JsonObject; readonly reviewVersions: readonly string[] } | undefined;
-  /** Only of definitions from before v1: nothing is pruned. */
+  /** `spec.preserveUnknownFields`, which disables pruning. Only v1beta1 CRDs could set it. */
   readonly keepsUnknown: boolean;
   readonly isEstablished: boolean;
 }
@@ -104,7 +107,7 @@ export const conditionOf = (object: KubeObject, type: string): JsonObject | unde
 
 function readVersion(version: JsonObject): CustomVersion {
   const subresources = child(version, 'subresources');
-  // as: JSON by the shape of JSONSchemaProps, which is SchemaNode's.
+  // Safe because the value was decoded as JSONSchemaProps, which SchemaNode mirrors.
   const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
   return {
     name: text(version, 'name'),

@@ -1,4 +1,5 @@
-// What is particular to custom resources beyond their schema: status belongs to /status when there is one.
+// The REST strategy for custom resources: CEL rules, scale validation, and the status subresource,
+// which makes status writable only through /status.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Strategy } from '../kinds/resource.js';
 import { scaleErrors, scaleStatusErrors } from './scale-paths.js';
@@ -29,6 +30,6 @@ export const customStrategy = ({
         validate: (object) => scaleErrors(object, scale),
         validateStatusUpdate: (object) => scaleStatusErrors(object, scale),
       }),
-  // Two writers that both replace the whole object must see each other.
+  // Updates require a resourceVersion, so that concurrent writers cannot overwrite each other.
   allowUnconditionalUpdate: false,
 });

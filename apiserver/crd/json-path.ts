@@ -1,5 +1,6 @@
-// JSONPath as kubectl and printer columns write it: `.spec.items[0].name`, `.status.conditions[?(@.type=="Ready")].status`,
-// `.metadata.annotations.a\.b`, `[*]`, `['x']`, slices, `..name`. Source of the rules: client-go's util/jsonpath.
+// JSONPath as used by kubectl and printer columns, following client-go's util/jsonpath. Supports
+// `.spec.items[0].name`, `.status.conditions[?(@.type=="Ready")].status`,
+// `.metadata.annotations.a\.b`, `[*]`, `['x']`, slices and `..name`.
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 
 export class JsonPathError extends Error {}
@@ -14,7 +15,7 @@ type Step =
 
 interface Filter {
   readonly left: Operand;
-  /** `exists`: only `left` is looked at. */
+  /** `exists` uses only `left`. */
   readonly operator: '==' | '!=' | '<' | '<=' | '>' | '>=' | 'exists';
   readonly right: Operand;
 }
@@ -23,10 +24,13 @@ type Operand =
   | { readonly type: 'value'; readonly value: Json }
   | { readonly type: 'path'; readonly path: JsonPath };
 
-/** What is not there, or costs too many steps to find, yields nothing. */
+/** Returns the matching values. Returns none if the evaluation exceeds its step budget. */
 export type JsonPath = (root: Json, steps?: PathSteps) => Json[];
 
-/** Values that may be looked at: `..a[*]..b` meets a large object a thousand times. */
+/**
+ * Limits how many values an evaluation visits. `..a[*]..b` can traverse a large object a thousand
+ * times.
+ */
 export class PathSteps {
   left: number;
 
@@ -35,10 +39,13 @@ export class PathSteps {
   }
 }
 
-/** The path's own length is bounded by this, what it does by PathSteps. */
+/** Limits the length of a path. JsonPathBudget limits the work of evaluating it. */
 const pathCharsMax = 4_096;
 
-/** Throws JsonPathError. */
+/**
+ * Compiles a JSONPath.
+ * @throws JsonPathError if the path is invalid or too long.
+ */
 export function parseJsonPath(text: string): JsonPath {
   if (text.length > pathCharsMax) throw new JsonPathError(`longer than ${pathCharsMax} characters`);
   const path = new Parser(text).steps();
@@ -94,7 +101,7 @@ function takeAll(values: readonly Json[], found: Json[], steps: PathSteps): void
   }
 }
 
-/** The value itself and all that is in it, parents first. */
+/** Recursive descent: collects the value and all of its descendants in pre-order. */
 function takeBelow(value: Json, found: Json[], steps: PathSteps): void {
   if (--steps.left < 0) return;
   found.push(value);
@@ -155,7 +162,7 @@ class Parser {
       if (character === '[') steps.push(this.#bracket());
       else if (character === '.' && this.#text[this.#at + 1] === '.') {
         this.#at += 1;
-        // Below what is below is nothing new, but for copies.
+        // A repeated recursive descent would only add duplicates.
         if (steps.at(-1)?.type !== 'below') steps.push({ type: 'below' });
       } else if (character === '.') this.#dot(steps);
       else if (character === '$' || character === '@') this.#at += 1;
@@ -164,14 +171,14 @@ class Parser {
     return steps;
   }
 
-  /** `.` alone is the whole object; `.[0]` an index. */
+  /** Parses a dot. On its own it selects the whole object, and `.[0]` is an index. */
   #dot(steps: Step[]): void {
     this.#at += 1;
     const next = this.#text[this.#at];
     if (next !== undefined && next !== '[' && next !== '.') steps.push(this.#name());
   }
 
-  /** Up to the next unescaped dot or bracket. */
+  /** Parses a field name up to the next unescaped dot or bracket. */
   #name(): Step {
     let name = '';
     for (; this.#at < this.#text.length; this.#at++) {
@@ -199,7 +206,7 @@ class Parser {
     return { type: 'slice', from: Number(from), to: to === '' ? undefined : Number(to) };
   }
 
-  /** The bracket that closes the one at hand; quotes hide brackets. */
+  /** Returns the index of the matching closing bracket, ignoring brackets inside quotes. */
   #closing(): number {
     let depth = 0;
     let quote = '';
@@ -228,7 +235,8 @@ function parseFilter(text: string): Filter {
   const [, left = '', operator = '==', right = ''] = split;
   return {
     left: operand(left.trim()),
-    operator: operator as Filter['operator'], // as: the pattern knows no others
+    // Safe because the pattern matches only these operators.
+    operator: operator as Filter['operator'],
     right: operand(right.trim()),
   };
 }

@@ -1,5 +1,6 @@
-// Columns of a custom resource's table: NAME, then what the definition asks for, else AGE. A value of another type
-// than its column's prints nothing. Source of the rules: apiextensions' tableconvertor.
+// Builds the Table columns of a custom resource: NAME, followed by the CRD's
+// additionalPrinterColumns or, if it has none, AGE. A value that does not match its column's type
+// is left empty. Follows the tableconvertor package of apiextensions-apiserver.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../apimachinery/kube-object.js';
 import { parseTime } from '../apimachinery/time.js';
@@ -24,10 +25,10 @@ export function customColumns(asked: readonly CustomColumn[]): Column[] {
   return [nameColumn, ...columns.map((column) => columnOf(column, rows))];
 }
 
-/** Characters of a printed value that count as one step. */
+/** The number of printed characters that count as one JSONPath step. */
 const charactersPerStep = 8;
 
-/** `rows`: all columns of a row share what may be looked at. */
+/** Builds one column. All columns of a table row share one step budget in `budgets`. */
 function columnOf(
   { name, type, format, description, priority, jsonPath }: CustomColumn,
   rows: WeakMap<JsonObject, PathSteps>,
@@ -36,7 +37,7 @@ function columnOf(
   const show = shows[type] ?? shows['string'];
   return {
     name,
-    type: type as Column['type'], // as: validated when the definition was stored
+    type: type as Column['type'], // Safe because the type was validated when the CRD was stored.
     format,
     description:
       description === ''
@@ -54,7 +55,7 @@ function columnOf(
   };
 }
 
-/** A path that cannot be read shows nothing; upstream drops the column's values the same way. */
+/** Parses a JSONPath. An invalid path matches nothing, as in kube-apiserver. */
 function pathOf(text: string): JsonPath {
   try {
     return parseJsonPath(text);
@@ -80,7 +81,10 @@ const shows: Readonly<Record<string, Show>> = {
 const isNumber = (value: Json): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint';
 
-/** Value of a selectable field as selectors compare it; '' when absent. `path` is simple: `.spec.host`. */
+/**
+ * Returns a getter for a selectable field, as the string that field selectors compare. An absent
+ * field is ''. `path` is a simple path such as `.spec.host`.
+ */
 export function selectableField(path: string): (object: JsonObject) => string {
   const read = pathOf(path);
   return (object) => {

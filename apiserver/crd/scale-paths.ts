@@ -1,5 +1,5 @@
-// Where an object has its replicas: built-in kinds in the usual place, a custom resource where its definition says.
-// Paths are `.spec.replicas` style: plain members, the leading dot optional.
+// Reads and validates the fields behind the scale subresource. Paths are dot-separated field names
+// such as `.spec.replicas`; the leading dot is optional.
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { goType, goValue } from '../patch/managed-fields/go-format.js';
@@ -8,7 +8,7 @@ import type { ScalePaths } from '../kinds/resource.js';
 export const membersOfPath = (path: string): string[] =>
   path.split('.').filter((member) => member !== '');
 
-/** '' is nowhere. */
+/** Returns the value at a path. An empty path returns undefined. */
 export function valueAtPath(object: JsonObject, path: string): Json | undefined {
   if (path === '') return undefined;
   let value: Json | undefined = object;
@@ -19,7 +19,7 @@ export function valueAtPath(object: JsonObject, path: string): Json | undefined 
 
 const replicasMax = 2 ** 31 - 1;
 
-/** A custom resource that could not be read as a Scale. */
+/** Returns the errors that would prevent reading a custom resource as a Scale. */
 export function scaleErrors(object: JsonObject, paths: ScalePaths): FieldError[] {
   return [...replicasErrors(object, paths.specReplicasPath), ...scaleStatusErrors(object, paths)];
 }

@@ -1,5 +1,5 @@
-// From a definition's version to a type of the registry: its schema with the keywords that mean something, under
-// upstream's definition name.
+// Converts the schema of a CRD version into an entry for the type registry. Drops unsupported
+// keywords, and uses the same OpenAPI definition name as kube-apiserver.
 import type { Json } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import { prunedDefault, prunedMetadata } from '../schema/structural/metadata-defaults.js';
@@ -12,7 +12,10 @@ export function customSchemaName(group: string, version: string, kind: string): 
   return ofBuiltIn.test(name) ? `custom.${name}` : name;
 }
 
-/** So the types of Kubernetes itself are called: `core.api.k8s.io` is no group of its, but would give `io.k8s.api.core.v1.Pod`. */
+/**
+ * Matches the names of built-in schemas. A CRD in the group `core.api.k8s.io` would otherwise be
+ * able to take the name `io.k8s.api.core.v1.Pod`.
+ */
 const ofBuiltIn = /^io\.k8s\.(?:api|apiextensions-apiserver|apimachinery|kube-aggregator)\./;
 
 export function customType(
@@ -27,10 +30,10 @@ export function customType(
   };
 }
 
-/** Definitions from before schemas were demanded. */
+/** The schema for old CRDs, from before schemas were required. */
 const anything: SchemaNode = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 
-/** Every object below takes members that the schema does not name. */
+/** Sets x-kubernetes-preserve-unknown-fields on every object in the schema. */
 function opened(node: SchemaNode): SchemaNode {
   const { additionalProperties, items, properties = {}, type = '' } = node;
   const members = Object.entries(properties).map(([name, child]) => [name, opened(child)] as const);
@@ -72,13 +75,13 @@ const copied: ReadonlySet<string> = new Set([
   'uniqueItems',
 ]);
 
-/** Unknown keywords go, as Go's types know none; empty texts are absent. */
+/** Drops unknown keywords and empty strings, as decoding into the Go types does. */
 function plain(node: SchemaNode): SchemaNode {
   const made: Record<string, unknown> = {};
   for (const [keyword, value] of Object.entries(node)) {
     if (value === undefined || (value === '' && keyword !== 'default')) continue;
     if (keyword === 'default')
-      made[keyword] = prunedDefault(value as Json, node); // as: a schema is JSON
+      made[keyword] = prunedDefault(value as Json, node); // Safe because a schema is JSON.
     else if (copied.has(keyword) || keyword.startsWith('x-kubernetes-')) made[keyword] = value;
     else if (keyword === 'properties') made[keyword] = plainMembers(node);
     else if (schemas.has(keyword) && isNode(value)) made[keyword] = plain(value);

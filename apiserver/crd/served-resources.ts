@@ -1,5 +1,6 @@
-// customResources: a definition's served versions as rows of the catalog, and the types they need. All versions lie
-// under one storage path, written in the storage version; each row reads by its own schema (pruned, defaulted).
+// Builds the resource descriptors and schemas for the versions of a CRD. All versions share one
+// storage path and are written in the storage version. On read, each version prunes and defaults by
+// its own schema.
 import type { InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
 import { cloneJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -28,9 +29,12 @@ import { customSchemaName, customType } from './schema.js';
 import { customStrategy } from './custom-resource-strategy.js';
 
 export interface CustomRows {
-  /** Served versions. */
+  /** One descriptor per served version. */
   readonly rows: readonly Resource[];
-  /** The row of the storage version, served or not: for whoever has to find the instances. */
+  /**
+   * The descriptor of the storage version, even if it is not served. Controllers use it to find the
+   * custom resources.
+   */
   readonly stored: Resource | undefined;
   readonly types: ReadonlyMap<SchemaName, SchemaNode>;
 }
@@ -46,9 +50,9 @@ const verbs: readonly Verb[] = [
   'watch',
 ];
 
-/** What the rows ask of the server while they are served. */
+/** The server dependencies that the descriptors use while they are served. */
 export interface CustomGround {
-  /** Where the caller will put the result's types. */
+  /** The registry to which the caller adds the returned `types`. */
   readonly types: TypeRegistry;
   readonly definition: () => DefinitionState | undefined;
   readonly convertByWebhook: ConvertByWebhook;
@@ -59,7 +63,8 @@ export function customResources(definition: CustomDefinition, ground: CustomGrou
   if (storage === undefined) return { rows: [], stored: undefined, types: new Map() };
   const around = {
     ...ground,
-    stored: (): Resource => stored as Resource, // as: rows are asked once all are made
+    // Safe because this is called only after all descriptors have been built.
+    stored: (): Resource => stored as Resource,
     unserved: (): readonly Resource[] => unserved,
   };
   const made = definition.versions.map((version) => ({
@@ -79,8 +84,8 @@ export function customResources(definition: CustomDefinition, ground: CustomGrou
 }
 
 /**
- * Like `customResources`, but never calls a conversion webhook. A CRD that has one is served in its
- * storage version only, and each object keeps the version in which it was stored.
+ * Like `buildCrdResources`, but never calls a conversion webhook. A CRD that has one is served in
+ * its storage version only, and each object keeps the version in which it was stored.
  */
 export function storedResources(definition: CustomDefinition, ground: CustomGround): CustomRows {
   const made = customResources(definition, ground);
@@ -104,7 +109,8 @@ function rowOf(
   return {
     group,
     version: version.name,
-    // Its name has it, so no other definition does, whatever somebody writes to its status.
+    // Taken from the spec, not from acceptedNames. The plural is part of the CRD's name, so it is
+    // unique even if a client edits the status.
     plural: definition.names.plural,
     singular: names.singular,
     kind: names.kind,
@@ -133,7 +139,10 @@ function rowOf(
   };
 }
 
-/** Also of the version that is stored: objects from before it was may still lie in the store as they were written. */
+/**
+ * Returns the webhook converter, if any. The storage version needs one too, because objects written
+ * under an earlier storage version may still be in the store.
+ */
 function converterOf(
   { conversion, group, typeKind }: CustomDefinition,
   { types, stored, convertByWebhook }: CustomGround & { readonly stored: () => Resource },
@@ -156,10 +165,16 @@ function converterOf(
   };
 }
 
-/** A group has a dot and no built-in path of frontdesk's layout has one, so nothing built in can lie there. */
+/**
+ * A CRD group contains a dot and no built-in path in frontdesk's key layout does, so they cannot
+ * collide.
+ */
 const customPath = ({ group, names }: CustomDefinition): string => `${group}/${names.plural}`;
 
-/** In a real cluster's layout two built-in kinds lie below their group. No group starts with an underscore. */
+/**
+ * In kube-apiserver's key layout, two built-in kinds are stored under their group. A colliding path
+ * gets an underscore prefix, which no group can start with.
+ */
 const kubernetesPath = (path: string): string => (builtInPaths.has(path) ? `_${path}` : path);
 
 const builtInPaths: ReadonlySet<string> = new Set([
@@ -168,9 +183,11 @@ const builtInPaths: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * What lies in the store may be of another version, written under an older schema, or not by this server. It is repaired
- * by the version it says, then cut to the one that is asked for, unless a webhook converts it; caches do it once for each
- * object, and anew when the definition changes. What is written in another version keeps what the storage version knows.
+ * Describes how a version is stored. A stored object may be in another version, predate the current
+ * schema, or come from another server. On read it is pruned and defaulted by its own version's
+ * schema, then pruned to the requested version unless a webhook converts it. Watch caches do this
+ * once per object, and again when the CRD changes. On write, an object is pruned to the storage
+ * version's schema.
  */
 function storageOf(
   definition: CustomDefinition,
@@ -182,11 +199,11 @@ function storageOf(
   const { group, acceptedNames, typeKind } = definition;
   const keepsVersion = definition.conversion !== undefined;
   const repair = (object: KubeObject, instead?: InsteadOfCopies): boolean => {
-    // Whoever wrote it may have left it out.
+    // The writer may have omitted apiVersion.
     const { version: writtenIn } = parseApiVersion(text(object, 'apiVersion'));
     const written = customSchemaName(group, writtenIn, typeKind);
     const isKnown = written !== schema && types.has(written);
-    // What is cut to another version has to be there.
+    // Defaults must be real copies if the object is then pruned to another version.
     const isRepaired = isKnown
       ? repairStored(object, written, types)
       : repairStored(object, schema, types, instead);

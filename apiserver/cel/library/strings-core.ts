@@ -4,7 +4,7 @@ import { overload, type Library, type Result } from '../checker/declarations.js'
 import { Failure } from '../interpreter/error-value.js';
 import { firstPlace } from './substring-search.js';
 
-export const tooDearPattern = new Failure('the pattern takes too long for this text');
+export const tooDearPattern = new Failure('regular expression is too expensive for this input');
 
 export function matches(text: string, pattern: string): Result {
   try {

@@ -1,4 +1,5 @@
-// The rules of one node of a schema (x-kubernetes-validations), each compiled when it is first asked for and kept with the node.
+// Compiles the x-kubernetes-validations rules of a schema node. Each rule is compiled on first use
+// and cached with the node.
 import { compile, CompileError, type Compiled } from '../../cel/environment.js';
 import { schemaType } from '../../cel/schema/schema-type.js';
 import { optionalOf, types, type Type } from '../../cel/checker/types.js';
@@ -7,12 +8,12 @@ import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { rulesOf, type ValidationRule } from '../../schema/structural/cel-rule-fields.js';
 import { readFieldPath } from './field-path.js';
 
-/** A text says why it could not be compiled. */
+/** A compiled expression, or its compilation error message. */
 type Program = Compiled | string;
 
 export interface CompiledRule extends ValidationRule {
   readonly index: number;
-  /** Below the node; '': the node itself. */
+  /** The rule's `fieldPath`, relative to the node. It is '' for the node itself. */
   readonly path: string;
   readonly isCompiled: boolean;
   readonly program: Program;
@@ -21,7 +22,7 @@ export interface CompiledRule extends ValidationRule {
 }
 
 export interface NodeRules {
-  /** Of `self`; undefined: expressions cannot look at such values. */
+  /** The type of `self`, or undefined if the schema has no CEL type. */
   readonly type: Type | undefined;
   readonly bytesMin: number;
   readonly rules: readonly CompiledRule[];
@@ -29,7 +30,10 @@ export interface NodeRules {
 
 const known = new WeakMap<SchemaNode, NodeRules>();
 
-/** `isResource`: it has apiVersion, kind and metadata, whatever the schema says. */
+/**
+ * Returns a node's rules. If `isResource` is true, `self` has apiVersion, kind and metadata
+ * regardless of the schema.
+ */
 export function compiledRules(node: SchemaNode, isResource: boolean): NodeRules {
   const found = known.get(node);
   if (found !== undefined) return found;
@@ -86,7 +90,9 @@ function compileRule(
 
 const withRules = new WeakMap<SchemaNode, boolean>();
 
-/** Here or below: most schemas have few. */
+/**
+ * Returns true if the node or a descendant has rules. Most subtrees have none and can be skipped.
+ */
 export function hasRules(node: SchemaNode): boolean {
   const found = withRules.get(node);
   if (found !== undefined) return found;

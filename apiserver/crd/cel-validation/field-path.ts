@@ -1,9 +1,13 @@
-// `fieldPath` of a rule: the place below the rule's own that a violation is told of: `.spec.name`, `['a-b']`.
+// Parses a rule's `fieldPath`, the relative path at which violations are reported, such as
+// `.spec.name` or `['a-b']`.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
 const step = /\.([^.[\]]*)|\['((?:[^'\\]|\\[abfnrtv'\\])*)'\]|([^]+)/gy;
 
-/** As errors print it, without a leading dot; undefined: it leads nowhere. */
+/**
+ * Returns the path as errors print it, without a leading dot. Returns undefined if it is malformed
+ * or not in the schema.
+ */
 export function readFieldPath(text: string, schema: SchemaNode): string | undefined {
   let node: SchemaNode | undefined = schema;
   let path = '';

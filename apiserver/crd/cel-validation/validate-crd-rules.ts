@@ -1,8 +1,12 @@
-// The CEL rules that a definition brings: each must compile, look at old values only where there can be some, and cost no more than
-// a rule may, nor all together.
+// Validates the CEL rules of a CRD. Each must compile and may use `oldSelf` only where values can
+// be correlated. Estimated costs must stay within the per-rule and per-schema limits.
 import { type Compiled } from '../../cel/environment.js';
 import { Pace } from '../../cel/compile-budget.js';
-import { forbiddenField, invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
+import {
+  forbiddenField,
+  invalid,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { Steps } from '../../apimachinery/incremental.js';
@@ -19,9 +23,11 @@ interface Place {
   readonly node: SchemaNode;
   readonly path: string;
   readonly isResource: boolean;
-  /** So many such values one object may have; undefined: no limit is declared. */
+  /**
+   * The maximum number of values that one object can have at this node, or undefined if unbounded.
+   */
   readonly countMax: number | undefined;
-  /** Where old values cannot be told apart from here on. */
+  /** The path of the outermost enclosing list whose items cannot be correlated with old ones. */
   readonly uncorrelated: string | undefined;
 }
 
@@ -31,7 +37,7 @@ interface Found {
   readonly pace: Pace;
 }
 
-/** The schema is structural. */
+/** Validates the rules in one schema, which must be structural. */
 export function* definitionRuleErrors(schema: SchemaNode, path: string): Steps<FieldError[]> {
   const found: Found = { errors: [], costs: [], pace: new Pace() };
   yield* visit(
@@ -80,14 +86,14 @@ function* visit(place: Place, found: Found): Steps<void> {
     yield* visit({ ...below, countMax: times(countMax, node['maxItems']) }, found);
   }
   const { rules, bytesMin } = compiledRules(node, place.isResource);
-  // A comma at least stands between two.
+  // Each value needs at least one more byte for a comma.
   const count = countMax ?? Math.floor(requestBytesMax / (bytesMin + 1));
   const misplaced = rules.filter(({ fieldPath }) => fieldPath !== '' && !leads(fieldPath, node));
   for (const { index, fieldPath } of misplaced) {
     const field = `${path}.x-kubernetes-validations[${index}].fieldPath`;
     found.errors.push(invalid(field, fieldPath, 'must be a valid path'));
   }
-  // Then upstream compiles none of them.
+  // kube-apiserver compiles none of the node's rules in this case.
   if (misplaced.length > 0) return;
   for (const rule of rules) {
     checkRule(rule, place, count, found);
@@ -105,7 +111,8 @@ function checkRule(
   { errors, costs }: Found,
 ): void {
   const at = `${place.path}.x-kubernetes-validations[${rule.index}]`;
-  const written = (place.node['x-kubernetes-validations'] as readonly JsonObject[])[rule.index]; // as: rulesOf has read them
+  // Safe because the compiled rules were read from this array.
+  const written = (place.node['x-kubernetes-validations'] as readonly JsonObject[])[rule.index];
   const checkProgram = (name: 'rule' | 'messageExpression', program: Compiled | string): void => {
     const field = `${at}.${name}`;
     if (typeof program === 'string') {
@@ -114,7 +121,8 @@ function checkRule(
       errors.push(invalid(field, shownRule(written), problem));
       return;
     }
-    // A message is made for the first value that breaks the rule.
+    // A message is evaluated only for a violation, so its cost is not multiplied by the
+    // cardinality.
     const cost = program.costMax * (name === 'rule' ? count : 1);
     costs.push({ path: field, cost });
     const what = name === 'rule' ? 'estimated rule cost' : 'estimated messageExpression cost';
@@ -135,7 +143,7 @@ function checkRule(
   }
 }
 
-/** Upstream shows its internal form, with names as in Go. */
+/** kube-apiserver prints its internal type in the error, with Go field names. */
 const shownRule = (written: JsonObject = {}): JsonObject => ({
   Rule: written['rule'] ?? '',
   Message: written['message'] ?? '',

@@ -1,5 +1,7 @@
-// A custom resource against the CEL rules of its schema, in the order and words of apiextensions. Rules that look at `oldSelf` run where
-// there is an old value to compare with; what breaks a rule and has not changed is a warning only. All rules of an object share a budget.
+// Validates a custom resource against the CEL rules in its schema, with the order and messages of
+// apiextensions-apiserver. Transition rules, which use `oldSelf`, run only where there is a
+// correlated old value. With ratcheting, a violation in an unchanged value is only a warning. All
+// rules on an object share one cost budget.
 import type { Result } from '../../cel/checker/declarations.js';
 import { evaluate, objectCostMax, type Compiled } from '../../cel/environment.js';
 import { Failure } from '../../cel/interpreter/error-value.js';
@@ -25,12 +27,15 @@ import { compiledRules, hasRules, type CompiledRule } from './compiled-rules.js'
 
 export interface RuleCheck {
   readonly schema: SchemaNode;
-  /** Undefined: the object is new. */
+  /** Undefined on create. */
   readonly old: Json | undefined;
   readonly warn: (text: string) => void;
 }
 
-/** Yields whenever the rules, those of other objects among them, have taken about as long as a turn may. */
+/**
+ * Returns the rule violations. Yields to the event loop whenever the current time slice, which
+ * other requests share, is used up.
+ */
 export function* ruleErrors(object: Json, { schema, old, warn }: RuleCheck): Steps<FieldError[]> {
   const walk: Walk = { errors: [], warn, left: objectCostMax };
   const isComparable = old !== undefined;
@@ -52,29 +57,35 @@ export function* ruleErrors(object: Json, { schema, old, warn }: RuleCheck): Ste
 interface Walk {
   readonly errors: FieldError[];
   readonly warn: (text: string) => void;
-  /** Below zero: nothing is evaluated any more. */
+  /** The remaining cost budget. Evaluation stops once it is negative. */
   left: number;
 }
 
-/** Made for each value that is met: members that are added behind a spread cost V8 some microseconds. */
+/**
+ * A value being validated. One is created per value, so properties go before any spread: adding
+ * them after one costs V8 several microseconds.
+ */
 interface Place {
   readonly value: Json;
   readonly old: Json | undefined;
   readonly node: SchemaNode;
   readonly path: string;
   readonly isResource: boolean;
-  /** The old value is the same one's, not only what happened to stand there. */
+  /** True if `old` is the correlated previous value, and not merely at the same position. */
   readonly isComparable: boolean;
-  /** Whether the innermost value around it that has an old one is as it was. */
+  /** Returns true if the nearest enclosing value with a correlated old value is unchanged. */
   readonly isOld: (() => boolean) | undefined;
 }
 
-/** What takes no budget takes time: a value that is met, a rule that begins, and a character that is compiled. */
+/**
+ * Time estimates, in cost units, for work that the CEL budget does not cover: visiting a value,
+ * starting a rule, and compiling one character.
+ */
 const costOfPlace = 20;
 const costOfRule = 100;
 const costOfCompiling = 100;
 
-/** For each part of the work: whether others should have their turn. */
+/** Accounts for work done, and returns true if the caller should yield to the event loop. */
 const isTurnOver = (cost: number): boolean => fillTurn(cost / costOfTurn);
 
 function* visit(place: Place, walk: Walk): Steps<void> {
@@ -89,7 +100,7 @@ function* visit(place: Place, walk: Walk): Steps<void> {
   else if (isJsonObject(value)) yield* visitMembers(value, here, walk);
 }
 
-/** Found out once: a thousand violations may lie in one large value. */
+/** Returns a memoized comparison, because one large value may contain a thousand violations. */
 function sameness(value: Json, old: Json, node: SchemaNode): () => boolean {
   let isSame: boolean | undefined;
   return () => (isSame ??= isUnchanged(value, old, node));
@@ -148,7 +159,10 @@ function* evaluateRules(place: Place, walk: Walk): Steps<void> {
   }
 }
 
-/** What keeps it from being evaluated; a violation is told of here. */
+/**
+ * Evaluates one rule and records any violation. Returns an error message if the rule could not be
+ * evaluated.
+ */
 function* evaluateRule(
   rule: CompiledRule,
   values: Values,
@@ -173,7 +187,10 @@ function* evaluateRule(
 
 const noOldSelf = new Failure('no such attribute(s): oldSelf');
 
-/** Upstream gives a message the old value itself also where the rule has it optional: what asks for its value fails. */
+/**
+ * kube-apiserver passes messageExpression the plain old value even with optionalOldSelf, so calling
+ * `oldSelf.value()` there fails.
+ */
 function valuesOfMessage({ self, oldSelf }: Values): Values {
   if (!(oldSelf instanceof Optional)) return { self, oldSelf };
   return { self, oldSelf: oldSelf.value === undefined ? noOldSelf : oldSelf.value };
@@ -187,7 +204,7 @@ interface Values {
   readonly oldSelf: Result;
 }
 
-/** Undefined: it cost too much. */
+/** Evaluates a program and charges its cost. Returns undefined if it exceeds the per-call limit. */
 function* spend(
   walk: Walk,
   program: Compiled,
@@ -212,7 +229,7 @@ const messageOutOfBudget =
   'messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run';
 const messageBytesMax = 5 * 1024;
 
-/** A problem: it took the rest of the budget. */
+/** Returns a violation's message, or a `problem` if messageExpression exceeded a cost limit. */
 function* messageOf(
   rule: CompiledRule,
   values: Values,
@@ -235,7 +252,10 @@ function* messageOf(
   return rule.message === '' ? `failed rule: ${nameOf(rule)}` : nameOf(rule);
 }
 
-/** Old and new objects are compared in one version: whether these have changed cannot be seen. */
+/**
+ * These fields are never ratcheted. The old and new objects are compared in the same version, so a
+ * change to them cannot be detected.
+ */
 const alwaysNew: ReadonlySet<string> = new Set(['apiVersion', 'kind']);
 
 function tellViolation(place: Place, rule: CompiledRule, detail: string, walk: Walk): void {
@@ -251,7 +271,7 @@ function tellViolation(place: Place, rule: CompiledRule, detail: string, walk: W
 
 const isWhole = ({ type }: SchemaNode): boolean => type === 'object' || type === 'array';
 
-/** Without a value it is an object or a list. */
+/** Builds the field error for a rule's `reason`. `value` is undefined for an object or list. */
 function errorOf(
   field: string,
   value: Json | undefined,

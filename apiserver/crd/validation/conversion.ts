@@ -1,4 +1,5 @@
-// Checks of how a definition's versions convert: by renaming (None), or by a webhook that is named completely.
+// Validates a CRD's `spec.conversion`: the None or Webhook strategy, and the webhook's
+// configuration.
 import {
   unsupported,
   forbiddenField,
@@ -10,7 +11,13 @@ import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { isReadableUrl } from '../../apimachinery/webhook-url.js';
 import { isDns1035Label } from '../../apimachinery/validation/names.js';
 import { repeats } from '../../apimachinery/duplicate-tracker.js';
-import { child, isSet, optionalInteger, text, texts } from '../../kinds/validation/field-accessors.js';
+import {
+  child,
+  isSet,
+  optionalInteger,
+  text,
+  texts,
+} from '../../kinds/validation/field-accessors.js';
 
 const strategies = ['None', 'Webhook'];
 const reviewVersions = ['v1', 'v1beta1'];
@@ -64,7 +71,8 @@ function checkUrl(value: string, field: string, errors: FieldError[]): void {
   if (url.protocol !== 'https:') {
     const found = JSON.stringify(url.protocol.replace(/:$/, ''));
     const why = `'https' is the only allowed URL scheme; ${form}`;
-    errors.push(invalid(field, JSON.parse(found) as Json, why)); // as: a string
+    // Safe because `found` is a JSON string.
+    errors.push(invalid(field, JSON.parse(found) as Json, why));
   }
   if (url.host === '') errors.push(invalid(field, '', `host must be specified; ${form}`));
   const parts: readonly (readonly [string, string])[] = [

@@ -1,6 +1,10 @@
-// Checks of one schema of a definition: structural, keywords that may stand, defaults that fit, and CEL rules that
-// can be read. Later checks rely on what earlier ones found in order.
-import { forbiddenField, invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
+// Validates the OpenAPI schema of a CRD version: structural schema rules, allowed keywords,
+// defaults and CEL rules. Each check runs only if those that it depends on have passed.
+import {
+  forbiddenField,
+  invalid,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import type { Json, JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { Steps } from '../../apimachinery/incremental.js';
@@ -10,7 +14,10 @@ import { hasForeignKeywords, keywordErrors } from '../../schema/structural/struc
 import { structuralErrors } from '../../schema/structural/structural.js';
 import { definitionRuleErrors } from '../cel-validation/validate-crd-rules.js';
 
-/** What may stand at the root when status is a subresource, in the names upstream's message has. */
+/**
+ * The keywords allowed at the root when the status subresource is enabled, mapped to the Go field
+ * names in kube-apiserver's error message.
+ */
 const rootKeywords: Readonly<Record<string, string>> = {
   description: 'Description',
   type: 'Type',
@@ -36,14 +43,18 @@ const rootKeywords: Readonly<Record<string, string>> = {
   'x-kubernetes-validations': 'XValidations',
 };
 
-/** Schemas whose rules can be looked at, and where they stand. */
+/**
+ * The schemas that passed validation, and so can have their CEL rules checked, with their field
+ * paths.
+ */
 const sound = new WeakMap<SchemaNode, string>();
 
-/** The CEL rules of a definition that has been checked. */
+/** Validates the CEL rules of a CRD whose schemas have been through `validateCrdSchema`. */
 export function* schemaRuleErrors(object: KubeObject): Steps<FieldError[]> {
   const errors: FieldError[] = [];
   for (const version of children(object, 'spec', 'versions')) {
-    const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined; // as: checked
+    // Safe because only validated schemas are used below.
+    const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
     const path = schema && sound.get(schema);
     if (schema !== undefined && path !== undefined)
       errors.push(...(yield* definitionRuleErrors(schema, path)));
@@ -58,7 +69,8 @@ export function checkSchema(
   errors: FieldError[],
 ): void {
   if (value === undefined) return;
-  const schema = value as Json as SchemaNode; // as: JSON by the shape of JSONSchemaProps
+  // Safe because the value was decoded as JSONSchemaProps.
+  const schema = value as Json as SchemaNode;
   if (isStatusApart) checkRoot(schema, path, errors);
   if (schema['nullable'] === true)
     errors.push(forbiddenField(`${path}.nullable`, 'nullable cannot be true at the root'));
@@ -88,7 +100,7 @@ function checkRoot(schema: SchemaNode, path: string, errors: FieldError[]): void
   errors.push(
     invalid(
       path,
-      schema as Json, // as: it came as JSON
+      schema as Json, // Safe because the schema was decoded from JSON.
       `only [${allowed}] fields are allowed at the root of the schema if the status subresource is enabled`,
     ),
   );

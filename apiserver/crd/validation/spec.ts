@@ -1,6 +1,6 @@
-// Checks of a CustomResourceDefinition's spec. Upstream first moves what all versions share to the top of the spec
-// (validation, subresources, additionalPrinterColumns), and error paths tell: a lone version's schema is found at
-// `spec.validation.openAPIV3Schema`. Rules and words are apiextensions' validation.
+// Validates a CRD's spec, with the rules and messages of apiextensions-apiserver. Upstream first
+// hoists fields that all versions share to the top of the spec, which shows in error paths: the
+// schema of a single version is reported at `spec.validation.openAPIV3Schema`.
 import {
   unsupported,
   invalid,
@@ -17,7 +17,13 @@ import { formatCheck } from '../../schema/structural/value-validation/formats.js
 import { type Fact, facts, list, optional } from '../../kinds/validation/validators.js';
 import { Place } from '../../kinds/validation/validation-context.js';
 import { dns1035Label, format } from '../../kinds/validation/value-validators.js';
-import { child, children, flag, optionalText, text } from '../../kinds/validation/field-accessors.js';
+import {
+  child,
+  children,
+  flag,
+  optionalText,
+  text,
+} from '../../kinds/validation/field-accessors.js';
 import { checkConversion } from './conversion.js';
 import { checkSchema } from './schema.js';
 import { checkColumn, checkSelectableFields, checkSubresources } from './version.js';
@@ -25,7 +31,7 @@ import { checkColumn, checkSelectableFields, checkSubresources } from './version
 export function checkSpec(object: KubeObject): FieldError[] {
   const spec = child(object, 'spec');
   if (spec === undefined) return [];
-  // checkSize() speaks about it.
+  // validateCrdSize() reports this case.
   if (hasMoreObjects(spec['versions'], objectsMax)) return [];
   const errors: FieldError[] = [];
   checkGroup(text(spec, 'group'), errors);
@@ -39,10 +45,16 @@ export function checkSpec(object: KubeObject): FieldError[] {
   return errors;
 }
 
-/** Everybody waits while schemas are looked through. The store has no room for so many that describe their fields. */
+/**
+ * Limits CRD size, because walking the schemas blocks the event loop. A CRD with this many
+ * documented fields would exceed the store's size limit anyway.
+ */
 const objectsMax = 50_000;
 
-/** What is there already may stay: its labels and finalizers can still change, and it can go. */
+/**
+ * Rejects an oversized CRD. An existing one is accepted while its versions are unchanged, so that
+ * its labels and finalizers can be updated and it can be deleted.
+ */
 export function checkSize(object: KubeObject, old: KubeObject | undefined): FieldError[] {
   const versions = child(object, 'spec')?.['versions'];
   if (!hasMoreObjects(versions, objectsMax)) return [];
@@ -50,7 +62,7 @@ export function checkSize(object: KubeObject, old: KubeObject | undefined): Fiel
   return [invalidWhole('spec.versions', `must have at most ${objectsMax} JSON objects`)];
 }
 
-/** Looks at no more than it has to. */
+/** Returns true if `value` contains more than `max` JSON objects. Stops counting at the limit. */
 function hasMoreObjects(value: Json | undefined, max: number): boolean {
   const left = [value];
   let count = 0;
@@ -87,7 +99,7 @@ const nameFormat = (lead = ''): Fact =>
   );
 const mixedCase = nameFormat('may have mixed case, but should otherwise match: ');
 
-/** As asked for or as accepted; empty ones are somebody else's complaint. */
+/** Validates `spec.names` or `status.acceptedNames`. Empty names are reported by the caller. */
 const definitionNames = facts(
   {
     plural: nameFormat(),
@@ -146,7 +158,7 @@ function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): v
   checkSet(versions, errors);
 }
 
-/** One version's part, or the one that all have alike. */
+/** Visits a field of each version, or visits it once if all versions share it. */
 function eachPart(
   versions: readonly JsonObject[],
   isSharedPart: boolean,
@@ -196,7 +208,7 @@ function checkDeprecation(version: JsonObject, path: string, errors: FieldError[
 function checkSet(versions: readonly JsonObject[], errors: FieldError[]): void {
   const names = versions.map((version) => text(version, 'name'));
   const field = 'spec.versions';
-  // as: what is printed in the error, JSON like any part of the object
+  // Safe because the versions are JSON. They are only printed in the error.
   const value = versions as readonly Json[] as Json[];
   if (new Set(names).size !== names.length)
     errors.push(invalid(field, value, 'must contain unique version names'));
@@ -205,14 +217,14 @@ function checkSet(versions: readonly JsonObject[], errors: FieldError[]): void {
   if (versions.length > versionsMax) errors.push(tooMany(field, versions.length, versionsMax));
 }
 
-/** Each served version costs a cache, a document and a row. */
+/** Each served version needs a watch cache, an OpenAPI document and a resource descriptor. */
 const versionsMax = 100;
 
-/** Formats nobody checks are legal; upstream warns of them. */
+/** Returns warnings for unrecognized formats. As in kube-apiserver, they are allowed. */
 export function schemaWarnings(object: KubeObject): string[] {
   const found = new Set<string>();
   for (const version of children(object, 'spec', 'versions')) {
-    // as: JSON by the shape of JSONSchemaProps
+    // Safe because the value was decoded as JSONSchemaProps.
     const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
     if (schema !== undefined) collectFormats(schema, found);
   }

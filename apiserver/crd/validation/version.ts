@@ -1,5 +1,11 @@
-// Checks of what a version offers beside its schema: subresources, printer columns, selectable fields.
-import { duplicate, invalid, required, tooMany, type FieldError } from '../../apimachinery/validation/field-error.js';
+// Validates the subresources, printer columns and selectable fields of a CRD version.
+import {
+  duplicate,
+  invalid,
+  required,
+  tooMany,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { repeats } from '../../apimachinery/duplicate-tracker.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
@@ -74,7 +80,7 @@ export function checkSelectableFields(
 ): void {
   const fields = children(version, 'selectableFields').map((field) => text(field, 'jsonPath'));
   if (fields.length === 0) return;
-  // as: JSON by the shape of JSONSchemaProps
+  // Safe because the value was decoded as JSONSchemaProps.
   const schema = child(version, 'schema', 'openAPIV3Schema') as SchemaNode | undefined;
   if (schema === undefined) return;
   const isRepeated = repeats();
@@ -107,7 +113,7 @@ export function checkSelectableFields(
 
 const selectableTypes = ['string', 'boolean', 'integer'];
 
-/** The schema at a simple path, or what is wrong with the path. */
+/** Returns the schema at a simple JSONPath, or an error message. */
 function resolvePath(schema: SchemaNode, jsonPath: string): SchemaNode | string {
   if (!jsonPath.startsWith('.')) return `expected [ or . but got: ${jsonPath}`;
   if (jsonPath.includes('[')) return 'cannot use array notation';

@@ -148,7 +148,7 @@ describe('a hostile expression ends by its budget', () => {
     const program = compile(twice, { variables: { self: types.string } });
     const outcome = finish(program, { self: part.repeat(2 * count) });
     const result = outcome === 'over budget' ? outcome : outcome.result;
-    expect(result).toEqual(new Failure('the pattern takes too long for this text'));
+    expect(result).toEqual(new Failure('regular expression is too expensive for this input'));
     const some = `'${part.repeat(100)}'.findAll('${pattern}').size() == 100`;
     expect(run(some)).toBe(true);
   });
