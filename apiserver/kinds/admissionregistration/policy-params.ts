@@ -1,12 +1,18 @@
-// What an admission policy knows beside the request: objects that parametrise it, and variables.
+// Validates the `paramKind`, `paramRef` and `variables` of admission policies and bindings.
 import { isIdentifier } from '../../cel/parser/primary-parser.js';
 import { isDns1035Label } from '../../apimachinery/validation/names.js';
 import { type Fact, facts, list, required } from '../validation/validators.js';
 import { asText, isSet, text } from '../validation/field-accessors.js';
-import { dns1035Label, format, oneOf, subdomain, textThat } from '../validation/value-validators.js';
+import {
+  dns1035Label,
+  format,
+  oneOf,
+  subdomain,
+  textThat,
+} from '../validation/value-validators.js';
 import { expression } from './webhook-configuration/match-conditions.js';
 
-/** `v1`, `example.com/v1`. */
+/** Accepts `v1` or `example.com/v1`. */
 const apiVersion: Fact = (value, at) => {
   const [group = '', version, ...more] = asText(value).split('/');
   if (more.length > 0) {

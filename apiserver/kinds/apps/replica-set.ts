@@ -1,4 +1,4 @@
-// ReplicaSet.
+// Strategy for ReplicaSet.
 import { replicaColumns, selectingTemplateColumns } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { keepingAmounts } from './legacy-replica-set-quantities.js';
@@ -13,7 +13,7 @@ import { notNegative } from '../validation/value-validators.js';
 
 const replicaSetSpec = facts(
   { replicas: notNegative, minReadySeconds: notNegative },
-  // The kind in the wording is the real server's.
+  // kube-apiserver's message also says "deployment" for a ReplicaSet.
   selectsTemplate('deployment'),
   { template: [podTemplateSpec, alwaysRestarts('ReplicaSet')] },
 );

@@ -1,4 +1,4 @@
-// ReplicationController: the first of the workloads, with a selector that is a plain map.
+// Strategy for ReplicationController. Its selector is a plain label map, not a LabelSelector.
 import { labelsOf, podTemplateColumns, replicaColumns } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { labelAsTemplate, templateDefaults, templateLabels } from './pod/defaults.js';

@@ -1,10 +1,19 @@
-// PriorityLevelConfiguration: how many requests run at once, and what happens to the others.
+// Strategy for PriorityLevelConfiguration, the concurrency limit and queuing of an APF priority
+// level.
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
 import { dependingOn, noneOf } from '../validation/union-validators.js';
 import { always, defaults, whenEmpty } from '../validation/defaults.js';
-import { against, facts, list, present, required, struct, unique } from '../validation/validators.js';
+import {
+  against,
+  facts,
+  list,
+  present,
+  required,
+  struct,
+  unique,
+} from '../validation/validators.js';
 import { integer, isSet, text } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { fixedSpec } from './bootstrap-config.js';
@@ -12,7 +21,7 @@ import { atLeast, atMost, between, oneOf } from '../validation/value-validators.
 
 const positive = atLeast(1, 'must be positive');
 
-/** kube-apiserver deals a hand by one hash. */
+/** kube-apiserver's shuffle sharding deals a whole hand of queues from a single hash value. */
 const entropyBitsMax = 60;
 
 function isDealt(queues: number, hand: number): boolean {
@@ -86,7 +95,7 @@ const level = facts(
   fixedSpec('PriorityLevelConfiguration'),
 );
 
-/** `<none>` where the parent of the field is not there. */
+/** Shows `<none>` if the field's parent is unset. */
 const numberOrNone =
   (parent: readonly [string, ...string[]], field: string): Column['cell'] =>
   (item) =>
@@ -101,12 +110,16 @@ export const priorityLevel: Kind = {
     column('Type', 'Limited or Exempt.', 'spec.type'),
     column(
       'NominalConcurrencyShares',
-      'Share of the server it gets.',
+      'Share of the total concurrency limit.',
       numberOrNone(['spec', 'limited'], 'nominalConcurrencyShares'),
     ),
     column('Queues', 'Number of queues.', queueNumber('queues')),
-    column('HandSize', 'Queues a flow is dealt.', queueNumber('handSize')),
-    column('QueueLengthLimit', 'Requests a queue holds.', queueNumber('queueLengthLimit')),
+    column('HandSize', 'Number of queues per flow in shuffle sharding.', queueNumber('handSize')),
+    column(
+      'QueueLengthLimit',
+      'Maximum number of requests per queue.',
+      queueNumber('queueLengthLimit'),
+    ),
   ),
 
   applyDefaults: defaults({

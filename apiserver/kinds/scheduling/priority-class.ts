@@ -1,4 +1,4 @@
-// PriorityClass: the priority of its pods; names that begin with system- are the system's own.
+// Strategy for PriorityClass. Names that start with `system-` are reserved.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { ageColumn, column, integerColumn, nameColumn } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -46,12 +46,16 @@ export const priorityClass: Kind = {
     integerColumn('Value', 'The priority.', 'value'),
     column(
       'Global-Default',
-      'Whether pods without a class get it.',
+      'Whether it is the default for pods without a priority class.',
       (item) => flag(item, 'globalDefault'),
       { type: 'boolean' },
     ),
     ageColumn,
-    column('PreemptionPolicy', 'Whether it may push out others.', 'preemptionPolicy'),
+    column(
+      'PreemptionPolicy',
+      'Whether its pods may preempt pods of lower priority.',
+      'preemptionPolicy',
+    ),
   ],
 
   applyDefaults: defaults({ value: 0, preemptionPolicy: 'PreemptLowerPriority' }),

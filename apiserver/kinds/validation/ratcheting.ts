@@ -1,20 +1,22 @@
-// Ratchets: where an old value that is invalid today may stay when its object is updated. Objects from before a rule was made, or made
-// stricter, can be changed all the same; a new one like it is refused. Source: the "allow existing invalid data" of each kind's update
-// validation in Kubernetes 1.36. Who goes by this table: apiserver/rest/ratcheting.ts.
+// Validation ratcheting: lists the errors that an update may keep if the old object already had
+// them. Objects that predate a new or stricter rule stay updatable, while creating such an object
+// fails. The table follows the "allow existing invalid data" options in the update validation of
+// Kubernetes 1.36. The REST layer applies it.
 
 export interface Ratchet {
-  /** Of the violation: `spec.tls[0].secretName`. */
+  /** Matches the field path of the error, such as `spec.tls[0].secretName`. */
   readonly field: RegExp;
   readonly message?: RegExp;
   /**
-   * When it does not count.
-   * - `untouched`: the part of the object that the first group of `field` names is as it was.
-   * - `kept`: the old object had this very value in some such place.
-   * - `as often`: the old object had this very violation there as often, if in other items of a list.
-   * - `known`: the old object had any violation of this sort there.
+   * The condition under which the error is tolerated:
+   * - `untouched`: the field named by the first capture group of `field` is unchanged.
+   * - `kept`: the old object had the same value in some matching field.
+   * - `as often`: the old object had the same error at least as often, possibly in other list
+   *   items.
+   * - `known`: the old object had any matching error.
    */
   readonly stays: 'untouched' | 'kept' | 'as often' | 'known';
-  /** With `known`: any old violation of these fields will do. */
+  /** With `known`: an old error on any field that matches this pattern is enough. */
   readonly because?: RegExp;
 }
 
@@ -26,7 +28,7 @@ const known = (field: RegExp, message?: RegExp): Ratchet => ({
   ...(message && { message }),
 });
 
-/** Of all kinds, most of them for pods and their templates. */
+/** Ratchets that apply to all kinds. Most concern Pods and Pod templates. */
 const everywhere: readonly Ratchet[] = [
   known(/\.matchExpressions\[\d+\]\.values\[\d+\]$/),
   known(/\.topologySpreadConstraints\[\d+\]\.labelSelector\b/),
@@ -91,10 +93,13 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
   MutatingAdmissionPolicy: policy,
 };
 
-/** Of what is being deleted: whoever takes away its last finalizer need not mend it first, and may not even be able to. */
+/**
+ * The ratchet for objects that are being deleted. A client that removes the last finalizer should
+ * not have to fix the object first, and may not be able to.
+ */
 export const leaving: Ratchet = { field: /^/, stays: 'as often' };
 
-/** Of a built-in kind. */
+/** Returns the ratchets of a built-in kind. */
 export const ratchetsOf = (kind: string): readonly Ratchet[] => [
   ...(Object.hasOwn(byKind, kind) ? (byKind[kind] ?? []) : []),
   ...everywhere,

@@ -1,4 +1,5 @@
-// fieldRef and resourceFieldRef: which of a pod's own fields a variable or a file may show.
+// Validates downward API references (`fieldRef` and `resourceFieldRef`) in environment variables
+// and volumes.
 import { defaults, whenEmpty } from '../../validation/defaults.js';
 import { type Fact, facts, type Rule } from '../../validation/validators.js';
 import { text } from '../../validation/field-accessors.js';
@@ -31,7 +32,7 @@ const resources = ['limits', 'requests'].flatMap((kind) =>
 );
 const hugePages = /^(?:limits|requests)\.hugepages-/;
 
-/** Of whatever holds one of the two. */
+/** Defaults for any object that contains a `fieldRef` or `resourceFieldRef`. */
 export const fieldRefDefaults = defaults({
   fieldRef: defaults({ apiVersion: whenEmpty('v1') }),
   resourceFieldRef: defaults({ divisor: (divisor) => canonical(divisor || '0') }),
@@ -68,7 +69,10 @@ const checkResource: Rule = (reference, at) => {
 const scales = ['k', 'M', 'G', 'T', 'P', 'E', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
 const bytes = ['1', ...scales.map((scale) => `1${scale}`)];
 
-/** Resources, the name they go by in messages, and the divisors they allow. */
+/**
+ * Each entry has a resource pattern, its name in error messages, its allowed divisors, and how the
+ * message lists them.
+ */
 const divisors: readonly (readonly [RegExp, string, readonly string[], shown: string])[] = [
   [/\.cpu$/, 'cpu', ['1m', '1'], '1m and 1'],
   [/\.memory$/, 'memory', bytes, bytes.join(', ')],
@@ -86,13 +90,16 @@ const checkDivisor: Rule = (reference, at) => {
   at.invalid('divisor', resource, why);
 };
 
-/** What the environment of a container may show. */
+/** The references that an environment variable may use. */
 export const variableRefs = {
   fieldRef: fieldRef(variableFields),
   resourceFieldRef: facts(checkResource, checkDivisor),
 };
 
-/** What a file may show; it belongs to no container, and so must name one. */
+/**
+ * The references that a volume item may use. A volume belongs to no container, so
+ * `resourceFieldRef` must name one.
+ */
 export const fileRefs = {
   fieldRef: fieldRef(fileFields),
   resourceFieldRef: facts((reference, at) => {

@@ -1,4 +1,5 @@
-// What a pod takes of each resource: its containers together, unless the pod says it for itself as a whole (KEP-2837).
+// Computes a Pod's effective requests and limits: the aggregate of its containers, unless Pod-level
+// resources override it (KEP-2837).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Quantity } from '../../../apimachinery/quantity.js';
 import { child, children, text } from '../../validation/field-accessors.js';
@@ -14,11 +15,14 @@ import {
 } from './pod-resources.js';
 import { isSidecar } from './validation-context.js';
 
-/** As the spec says. */
+/** Returns the effective requests or limits from the spec alone. */
 export const podTotals = (pod: JsonObject, kind: Kind): Sums =>
   withPodLevel(pod, kind, sumContainers(child(pod, 'spec'), kind));
 
-/** As quotas count: with its overhead, and while it is being resized the most of what it has and what it is to have. */
+/**
+ * Returns the usage that ResourceQuota charges. It includes the Pod overhead and, during a resize,
+ * the larger of the actual and desired resources.
+ */
 export function podCharges(pod: JsonObject, kind: Kind): Sums {
   const held = heldResources(pod);
   const amountsOf = (container: JsonObject): Iterable<[string, Quantity]> => {
@@ -29,7 +33,7 @@ export function podCharges(pod: JsonObject, kind: Kind): Sums {
   const spec = child(pod, 'spec');
   const sums = withPodLevel(pod, kind, sumContainers(spec, kind, amountsOf));
   for (const [name, quantity] of quantities(child(spec, 'overhead')))
-    // Where nothing is limited, overhead limits nothing either.
+    // Overhead is added to a limit only if the resource has one.
     if (kind === 'requests' || (sums.get(name)?.nano ?? 0n) !== 0n) add(sums, name, quantity);
   return sums;
 }
@@ -40,7 +44,7 @@ function withPodLevel(pod: JsonObject, kind: Kind, sums: Sums): Sums {
   return sums;
 }
 
-/** Statuses that tell what a container or a sidecar has, by its name. */
+/** Returns the statuses of containers and sidecars that report their actual resources, by name. */
 function heldResources(pod: JsonObject): ReadonlyMap<string, JsonObject> {
   const held = new Map<string, JsonObject>();
   const sidecars = new Set(
@@ -69,7 +73,7 @@ function resizing(
   return most;
 }
 
-/** The node cannot do what was asked for: it does not count. */
+/** Returns true if the node cannot perform the requested resize, which is then not charged. */
 const isInfeasible = (pod: JsonObject): boolean =>
   children(pod, 'status', 'conditions').some(
     (condition) =>

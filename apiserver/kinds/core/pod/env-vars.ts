@@ -1,4 +1,4 @@
-// Environment variables of a container: names and exactly one source.
+// Validates a container's `env` and `envFrom` entries.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { atList, type Fact, facts, optional, required } from '../../validation/validators.js';
 import { asText, child, isSet, text } from '../../validation/field-accessors.js';
@@ -9,7 +9,9 @@ import type { PodScope } from './validation-context.js';
 
 const keySelector = facts({ name: subdomain, key: required(configMapKey) });
 
-/** Files that a container has written before. */
+/**
+ * A `fileKeyRef` reads a file that an earlier container wrote, so the volume must be an emptyDir.
+ */
 const emptyVolume: Fact<PodScope> = (value, at) => {
   const volume = at.scope.volumes.get(asText(value));
   if (volume === undefined) at.notFound('', value);

@@ -1,8 +1,15 @@
-// Names a pod goes by and looks up: hostname, subdomain, host aliases, DNS configuration.
+// Validates a Pod's hostname, subdomain, host aliases and DNS configuration.
 import { isDns1123SubdomainWithUnderscore } from '../../../apimachinery/validation/names.js';
 import { type Fact, facts, given, list, optional, type Rule } from '../../validation/validators.js';
 import { asText, child, flag, isSet, text, texts } from '../../validation/field-accessors.js';
-import { bytesMax, dnsLabel, format, ip, listThat, subdomain } from '../../validation/value-validators.js';
+import {
+  bytesMax,
+  dnsLabel,
+  format,
+  ip,
+  listThat,
+  subdomain,
+} from '../../validation/value-validators.js';
 
 const checkOverride: Rule = (spec, at) => {
   if (!isSet(spec, 'hostnameOverride')) return;

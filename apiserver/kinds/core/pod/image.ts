@@ -1,10 +1,11 @@
-// What a container image's name says about pulling it: `:latest`, or no tag and no digest, is pulled each time.
+// Defaults `imagePullPolicy`: Always for the tag `latest` or for an image with neither a tag nor a
+// digest, and IfNotPresent otherwise.
 
 export function defaultPullPolicy(image: string): 'Always' | 'IfNotPresent' {
   return pullsLatest(image) ? 'Always' : 'IfNotPresent';
 }
 
-/** A name nobody can pull has no tag; validation will speak about it. */
+/** A name that does not match this pattern is not treated as `latest`. */
 const imageName = /^[\w.:/@[\]-]+$/;
 
 function pullsLatest(image: string): boolean {

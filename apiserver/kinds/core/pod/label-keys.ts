@@ -1,5 +1,5 @@
-// matchLabelKeys and mismatchLabelKeys (KEP-3243, KEP-3633): on creation the pod's own label values are merged
-// into the selectors, so that later readers need only the selector.
+// Implements `matchLabelKeys` and `mismatchLabelKeys` (KEP-3243, KEP-3633). On create, the Pod's
+// label values are merged into the selectors, so that consumers only need to read the selector.
 import type { Json, JsonObject } from '../../../apimachinery/kube-object.js';
 import { child, children, ensure, textMap, texts } from '../../validation/field-accessors.js';
 

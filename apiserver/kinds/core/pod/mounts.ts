@@ -1,6 +1,14 @@
-// A container's volumeMounts and volumeDevices: they refer to the pod's volumes and share no path or name.
+// Validates a container's `volumeMounts` and `volumeDevices`. Both must refer to volumes of the
+// Pod, and they must not share a name or path.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { atList, type Fact, facts, optional, required, type Rule } from '../../validation/validators.js';
+import {
+  atList,
+  type Fact,
+  facts,
+  optional,
+  required,
+  type Rule,
+} from '../../validation/validators.js';
 import { children, flag, text, asText } from '../../validation/field-accessors.js';
 import type { Place } from '../../validation/validation-context.js';
 import { descendingPath } from './paths.js';

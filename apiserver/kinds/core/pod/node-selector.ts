@@ -1,7 +1,20 @@
-// NodeSelector: terms of label and field requirements, for pods and for persistent volumes.
-import { type Fact, facts, list, optional, required, type Rule } from '../../validation/validators.js';
+// Validates a NodeSelector, as used by Pods and PersistentVolumes.
+import {
+  type Fact,
+  facts,
+  list,
+  optional,
+  required,
+  type Rule,
+} from '../../validation/validators.js';
 import { text, texts } from '../../validation/field-accessors.js';
-import { forbidden, labelValue, qualifiedName, subdomain, textThat } from '../../validation/value-validators.js';
+import {
+  forbidden,
+  labelValue,
+  qualifiedName,
+  subdomain,
+  textThat,
+} from '../../validation/value-validators.js';
 import { dependingOn } from '../../validation/union-validators.js';
 
 const noOperator = 'not a valid selector operator';
@@ -45,5 +58,5 @@ export const nodeSelector = facts({
   ),
 });
 
-/** It may hold values that no label can have, and then never matches. */
+/** A preferred term may contain invalid label values. It then never matches. */
 export const preferredTerm = termOf(labelRequirement);

@@ -1,4 +1,4 @@
-// Paths inside volumes: relative, and never climbing out.
+// Validates paths within volumes, which must be relative and must not contain `..`.
 import { format } from '../../validation/value-validators.js';
 
 function backsteps(path: string): string[] {
@@ -13,7 +13,7 @@ const outside = (path: string): string[] => [
 export const pathWithoutBacksteps = format(backsteps);
 export const descendingPath = format(outside);
 
-/** Names that start with `..` are the kubelet's own. */
+/** Names that start with `..` are reserved for the kubelet. */
 export const localPath = format((path) => [
   ...outside(path),
   ...(path.startsWith('..') && !path.startsWith('../') ? ["must not start with '..'"] : []),

@@ -1,5 +1,5 @@
-// Resources of a pod as a whole: what its containers ask for together, its QoS class, and the pod-level
-// `spec.resources` (KEP-2837), whose gaps are filled from the containers' sums.
+// Aggregates container resources, computes the QoS class, and defaults and validates Pod-level
+// `spec.resources` (KEP-2837).
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   addQuantities,
@@ -29,6 +29,7 @@ export function add(sums: Sums, name: string, quantity: Quantity): void {
   sums.set(name, sum === undefined ? quantity : addQuantities(sum, quantity));
 }
 
+/** Raises each entry of `totals` to at least the corresponding quantity in `other`. */
 export function raise(sums: Sums, other: Iterable<[string, Quantity]>): void {
   for (const [name, quantity] of other) {
     const current = sums.get(name);
@@ -42,8 +43,9 @@ export const listOf = (container: JsonObject, kind: Kind): [string, Quantity][] 
   quantities(child(container, 'resources', kind));
 
 /**
- * The most that runs at one time (KEP-753). Init containers start one after the other; those that end, end before the next one starts.
- * `amountsOf` tells what a container counts with where that is not what its spec says.
+ * Returns the peak requests or limits of a Pod's containers (KEP-753). Init containers run one at a
+ * time, alongside the sidecars that started before them. `getQuantities` overrides the values in
+ * each container's spec.
  */
 export function sumContainers(
   spec: JsonObject | undefined,
@@ -51,7 +53,7 @@ export function sumContainers(
   amountsOf: AmountsOf = listOf,
 ): Sums {
   const running: Sums = new Map();
-  /** Of the sidecars that have started. */
+  /** The total of the sidecars that have started so far. */
   const beside: Sums = new Map();
   const most: Sums = new Map();
   for (const container of children(spec, 'containers'))
@@ -65,12 +67,12 @@ export function sumContainers(
       beside.set(name, sum);
       add(running, name, amount);
     }
-  // The first amount says how a sum is written: that of a container, if one has it.
+  // A sum keeps the format of its first quantity, so the regular containers take precedence.
   raise(running, most);
   return running;
 }
 
-/** Fills the gaps of the Pod's own amounts, if it has any, from those of its containers. */
+/** If the Pod has Pod-level resources, defaults the missing entries from its containers. */
 export function fillPodLevelResources(spec: JsonObject): void {
   const resources = child(spec, 'resources');
   if (resources === undefined || kinds.every((kind) => isEmpty(resources[kind]))) return;
@@ -83,7 +85,7 @@ export function fillPodLevelResources(spec: JsonObject): void {
 
   const asked = sumContainers(spec, 'requests');
   for (const name of new Set([...podLevelNames, ...Object.keys(limits).filter(isPodLevel)])) {
-    // Huge pages are never shared: what may be used is set aside.
+    // Huge pages cannot be overcommitted, so the request defaults to the limit.
     const sum = isHugePages(name) ? undefined : asked.get(name);
     const missing = sum === undefined ? limits[name] : formatQuantity(sum);
     if (!isSet(requests, name) && missing !== undefined) requests[name] = missing;
@@ -94,7 +96,10 @@ export function fillPodLevelResources(spec: JsonObject): void {
 const amountOf = (container: JsonObject, kind: Kind, name: string): bigint =>
   quantityOf(child(container, 'resources', kind)?.[name])?.nano ?? 0n;
 
-/** By whom the node parts with first when it runs short. A Pod that speaks for itself as a whole counts as its own only container. */
+/**
+ * Returns the QoS class, which determines the eviction order under node pressure. Pod-level
+ * resources, if set, are used instead of the containers'.
+ */
 export function qosClassOf(spec: JsonObject): 'Guaranteed' | 'Burstable' | 'BestEffort' {
   const containers = isSet(spec, 'resources')
     ? [spec]

@@ -1,8 +1,14 @@
-// The Pod strategy: defaults, Pending at birth, and how long a deletion waits for the kubelet.
+// Strategy for Pod, including its initial status and the grace period of its deletion.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { textAt } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
-import { child, children, optionalInteger, text, textMap } from '../../validation/field-accessors.js';
+import {
+  child,
+  children,
+  optionalInteger,
+  text,
+  textMap,
+} from '../../validation/field-accessors.js';
 import { keepStatus } from '../../validation/status.js';
 import { annotationsMatchFields, mirrorAnnotation, podAnnotations } from './annotations.js';
 import { podColumns, podRowConditions } from './columns.js';
@@ -34,7 +40,10 @@ const withoutAccount = facts({
   }),
 });
 
-/** Metadata (but its name) and spec of a Pod; also what the ephemeralcontainers and resize subresources check. */
+/**
+ * Validates a Pod's annotations and spec. Also applies to the ephemeralcontainers and resize
+ * subresources.
+ */
 const podFacts = facts(podAnnotations('metadata.annotations'), (pod, at) => {
   const identity: PodIdentity = { isPod: true, name: text(pod, 'metadata', 'name') };
   at.with(identity).check('spec', pod['spec'], struct(podSpec));
@@ -72,7 +81,10 @@ function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void
   takeAppArmorProfiles(pod, warn);
 }
 
-/** Only a kubelet can say that containers have stopped: without one, or after the end, there is no wait. */
+/**
+ * Returns the grace period of a deletion. It is 0 for an unscheduled or finished Pod, because no
+ * kubelet has containers to stop.
+ */
 function podGraceSeconds(pod: KubeObject, asked: number | undefined): number {
   const spec = child(pod, 'spec');
   const phase = text(pod, 'status', 'phase');
@@ -81,7 +93,7 @@ function podGraceSeconds(pod: KubeObject, asked: number | undefined): number {
   return seconds < 0 ? 1 : Math.min(seconds, graceMaxSeconds);
 }
 
-/** The longest duration that Go has, 292 years: a year of five digits is no time to any client. */
+/** Go's maximum duration (292 years). Clients cannot parse a timestamp with a five-digit year. */
 const graceMaxSeconds = 9_223_372_036;
 
 export const pod: Kind = {
@@ -101,7 +113,7 @@ export const pod: Kind = {
     'status.nominatedNodeName': '',
     'status.podIP': (item) =>
       textAt(children(item, 'status', 'podIPs')[0], 'ip') || textAt(item, 'status', 'podIP'),
-    // The real server accepts this name but never fills it.
+    // kube-apiserver accepts this field selector but never populates it.
     'status.podIPs': () => '',
   },
 

@@ -1,4 +1,5 @@
-// Warnings of containers of one Pod that listen on the same port. They share an address, so only one of them can.
+// Warns about conflicting container ports. The containers of a Pod share a network namespace, so
+// only one of them can listen on each port.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { children, integer, text } from '../../validation/field-accessors.js';
 import type { NamedContainer } from './validation-context.js';
@@ -8,9 +9,9 @@ interface NamedPort {
   readonly path: string;
 }
 
-/** An answer has no room for more. */
+/** A response cannot carry more warnings than this. */
 export const warningsMax = 100;
-/** Each is compared with so many others of its number. */
+/** Each port is compared with at most this many earlier ports of the same number. */
 const comparedMax = 10;
 
 export function portWarnings(containers: readonly NamedContainer[]): string[] {
@@ -20,7 +21,7 @@ export function portWarnings(containers: readonly NamedContainer[]): string[] {
   return [...withoutHostPort(ports), ...sharedNumbers(ports), ...sharedNames(ports)];
 }
 
-/** The port as Go prints it. */
+/** The warning formats the port like Go's `%+v`. */
 function withoutHostPort(ports: readonly NamedPort[]): string[] {
   const warnings: string[] = [];
   for (const { port, path } of ports) {
@@ -60,7 +61,7 @@ function likeness(one: JsonObject, other: JsonObject): string | undefined {
   return addresses.includes('') ? 'dangerously ambiguous' : undefined;
 }
 
-/** In one container no name may come twice. */
+/** Warns about port names that are used more than once. Within one container, that is an error. */
 function sharedNames(ports: readonly NamedPort[]): string[] {
   const known = new Map<string, string>();
   return ports.flatMap(({ port, path }) => {

@@ -1,4 +1,4 @@
-// Probes and lifecycle hooks: exactly one handler, sensible numbers.
+// Validates probes and lifecycle hooks.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isHttpHeaderName } from '../../../apimachinery/validation/names.js';
 import { oneField } from '../../validation/union-validators.js';

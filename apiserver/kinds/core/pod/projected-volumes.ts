@@ -1,4 +1,4 @@
-// Projected volumes: several sources laid into one directory, so their paths must not collide.
+// Validates projected volumes. Their sources share one directory, so paths must be unique.
 import { invalid } from '../../../apimachinery/validation/field-error.js';
 import { isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 import {
@@ -14,12 +14,18 @@ import {
 import { asText, child, children, isSet, text } from '../../validation/field-accessors.js';
 import type { Place } from '../../validation/validation-context.js';
 import { signerName } from '../../validation/signer-name.js';
-import { atLeast, atMost, format, labelSelector, refused } from '../../validation/value-validators.js';
+import {
+  atLeast,
+  atMost,
+  format,
+  labelSelector,
+  refused,
+} from '../../validation/value-validators.js';
 import { localPath } from './paths.js';
 import { downwardFile, fileMode, keyToPath } from './volume-files.js';
 
 interface Directory {
-  /** Path of the volume: errors of paths that collide point there. */
+  /** The field path of the volume, on which path conflicts are reported. */
   readonly volume: string;
   readonly taken: Set<string>;
 }
@@ -36,7 +42,7 @@ const ownPath: Fact<Directory> = (value, at) => {
   takePath(path, path, at);
 };
 
-/** Of a Secret or a ConfigMap. */
+/** Validates a Secret or ConfigMap projection. */
 const keyedFiles = facts<Directory>({ name: required() }, (source, at) => {
   at.each('items', children(source, 'items'), (item) => {
     keyToPath(item, at);

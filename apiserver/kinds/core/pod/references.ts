@@ -1,14 +1,19 @@
-// What a Pod names of its namespace: kubelets need these objects to run it, and no others.
+// Enumerates the objects that a Pod references in its namespace. A kubelet needs exactly these to
+// run the Pod.
 import { child, children, isSet, text } from '../../validation/field-accessors.js';
-import { isJsonObject, type JsonObject, type KubeObject } from '../../../apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apimachinery/kube-object.js';
 
 export type ReferredPlural =
   'configmaps' | 'persistentvolumeclaims' | 'resourceclaims' | 'secrets' | 'serviceaccounts';
 
-/** A Pod may name thousands, so nothing is made for each. */
+/** A callback avoids allocating per reference, because a Pod can have thousands. */
 export type TellReference = (plural: ReferredPlural, name: string) => void;
 
-/** One may come several times. */
+/** Calls `visit` for each reference. The same object may be visited more than once. */
 export function referencesOf(pod: KubeObject, tell: TellReference): void {
   const add: TellReference = (plural, name) => {
     if (name !== '') tell(plural, name);
@@ -35,7 +40,10 @@ function ofEnvironment(container: JsonObject, add: TellReference): void {
   }
 }
 
-/** Where the sources of volumes name a Secret: `azureFile.secretName`, `rbd.secretRef.name`, and so on. */
+/**
+ * Paths at which volume sources name a Secret, such as `azureFile.secretName` and
+ * `rbd.secretRef.name`.
+ */
 const secretFields = [['secretName'], ['secretRef', 'name'], ['nodePublishSecretRef', 'name']];
 
 function ofVolume(volume: JsonObject, pod: string, add: TellReference): void {
@@ -53,11 +61,11 @@ function ofVolume(volume: JsonObject, pod: string, add: TellReference): void {
   if (isJsonObject(volume['ephemeral'])) add('persistentvolumeclaims', ephemeralClaim(volume, pod));
 }
 
-/** The claim that is made for a volume of this Pod alone. */
+/** Returns the name of the PVC that is created for a generic ephemeral volume. */
 export const ephemeralClaim = (volume: JsonObject, pod: string): string =>
   `${pod}-${text(volume, 'name')}`;
 
-/** Those made of a template have the name that the status tells. */
+/** The names of ResourceClaims that were generated from a template are in the Pod's status. */
 function ofClaims(
   spec: JsonObject | undefined,
   status: JsonObject | undefined,
@@ -67,7 +75,7 @@ function ofClaims(
   for (const claim of children(spec, 'resourceClaims'))
     if (isSet(claim, 'resourceClaimName')) add('resourceclaims', text(claim, 'resourceClaimName'));
     else made.add(text(claim, 'name'));
-  // Who writes the status names no others by it.
+  // Only entries that the spec declares count, so that a status update cannot add other claims.
   for (const claim of children(status, 'resourceClaimStatuses'))
     if (made.has(text(claim, 'name'))) add('resourceclaims', text(claim, 'resourceClaimName'));
   add('resourceclaims', text(status, 'extendedResourceClaimStatus', 'resourceClaimName'));

@@ -1,9 +1,17 @@
-// pods/resize: how much cpu and memory a Pod has, changed while it runs (KEP-1287), also of the Pod as a whole (KEP-5419). Nothing else
-// that is sent counts, but containers stay those that they are: who names others means another Pod.
+// Implements the pods/resize subresource, which changes the CPU and memory of a running Pod's
+// containers (KEP-1287) or of the whole Pod (KEP-5419). Other changes in the request are ignored,
+// except that adding, removing or renaming a container is an error.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { difference, type Free } from '../../validation/diff.js';
 import { againstOld, type Rule } from '../../validation/validators.js';
-import { child, children, copyField, isSet, sameMeaning, text } from '../../validation/field-accessors.js';
+import {
+  child,
+  children,
+  copyField,
+  isSet,
+  sameMeaning,
+  text,
+} from '../../validation/field-accessors.js';
 import type { Place } from '../../validation/validation-context.js';
 import { inSteps } from '../../validation/short-circuit.js';
 import { mirrorAnnotation } from './annotations.js';
@@ -14,7 +22,7 @@ const lists = ['containers', 'initContainers'] as const;
 type List = (typeof lists)[number];
 const amounts = ['requests', 'limits'] as const;
 
-/** What is stored of the spec that was sent. */
+/** Returns the spec to store: the old spec with the requested resources and resize policies. */
 export function resizedSpec(asked: JsonObject, old: JsonObject): JsonObject {
   const spec: JsonObject = { ...old };
   copyField(spec, asked, 'resources');
@@ -29,7 +37,7 @@ export function resizedSpec(asked: JsonObject, old: JsonObject): JsonObject {
   return spec;
 }
 
-/** One of another name stays as it was sent, to be refused. */
+/** A container with a different name is passed through unchanged, so that validation rejects it. */
 function resized(asked: JsonObject, old: JsonObject | undefined): JsonObject {
   if (old === undefined || text(asked, 'name') !== text(old, 'name')) return asked;
   const container: JsonObject = { ...old };
@@ -37,7 +45,7 @@ function resized(asked: JsonObject, old: JsonObject | undefined): JsonObject {
   return container;
 }
 
-/** Speaks of the new Pod; the stored one is in its scope. */
+/** Validates the new Pod. The old Pod is the scope. */
 type PodRule = Rule<KubeObject>;
 
 const always = (): boolean => true;
@@ -57,7 +65,7 @@ const keepsClass: PodRule = (pod, at) => {
     at.invalid('spec', before, 'Pod QOS Class may not change as a result of resizing');
 };
 
-/** A kubelet that can resize says what its containers have. */
+/** A kubelet that supports resizing reports `resources` in its container statuses. */
 const isOnAbleNode: PodRule = (_pod, at) => {
   const running = children(at.scope, 'status', 'containerStatuses').find((status) =>
     isSet(status, 'state', 'running'),
@@ -66,7 +74,7 @@ const isOnAbleNode: PodRule = (_pod, at) => {
     at.forbidden('spec', 'Pod running on node without support for resize');
 };
 
-/** What has a request or a limit keeps one; `what` begins the names in the error. */
+/** Forbids removing a request or limit. `prefix` starts the error message. */
 function keepsAmounts(next: JsonObject, old: JsonObject, what: string, at: Place): void {
   for (const kind of amounts) {
     const kept = child(next, 'resources', kind) ?? {};
@@ -91,7 +99,7 @@ const resizesWhole: PodRule = (pod, at) => {
   }
 };
 
-/** Each container of a list with the one that was in its place. */
+/** Calls `check` with each container and the old container at the same index. */
 function eachWithOld(
   list: List,
   pod: JsonObject,

@@ -1,5 +1,5 @@
-// ResourceRequirements: requests within limits, and claims that the pod has. Names and amounts are in
-// apiserver/kinds/validation/resource-list.ts.
+// Validates ResourceRequirements: requests must not exceed limits, and claims must be declared by
+// the Pod. Resource names and quantities are validated in resource-list.ts.
 import { violationsMax } from '../../../apimachinery/validation/field-error.js';
 import { isJsonObject } from '../../../apimachinery/kube-object.js';
 import { compareQuantities, formatQuantity } from '../../../apimachinery/quantity.js';
@@ -10,7 +10,7 @@ import { containerResourceName, resourceList } from '../../validation/resource-l
 import { allowsOvercommit, isHugePages } from '../../validation/resource-names.js';
 import { dnsLabel } from '../../validation/value-validators.js';
 
-/** `name` speaks of the resources that may be named here. */
+/** `validateName` checks each resource name. */
 export const requirements = (name: Fact): Fact =>
   facts(
     { limits: resourceList(name), requests: resourceList(name) },
@@ -43,7 +43,7 @@ const checkWithinLimits: Rule = (resources, at) => {
   }
 };
 
-/** Names in the pod's spec.resourceClaims. */
+/** The names in the Pod's `spec.resourceClaims`. */
 interface Claims {
   readonly claims: ReadonlySet<string>;
 }
@@ -51,7 +51,7 @@ interface Claims {
 const checkClaims: Rule<Claims> = (resources, at) => {
   const { claims: known } = at.scope;
   const seen = new Set<string>();
-  /** Claims of which single requests were named. */
+  /** Claims that have been referenced with a specific request. */
   const partly = new Set<string>();
   at.each('claims', children(resources, 'claims'), (claim) => {
     const name = text(claim, 'name');
@@ -79,7 +79,7 @@ export const containerResources = facts<Claims>(containerRequirements, (resource
   if (resources['claims'] !== undefined) checkClaims(resources, at);
 });
 
-/** A ResourceList that is checked as the limits of a container: overhead. */
+/** Validates a ResourceList, such as `overhead`, like the limits of a container. */
 export const resourceLimits: Fact = (value, at) => {
   if (isJsonObject(value)) containerRequirements({ limits: value }, at);
 };

@@ -1,4 +1,5 @@
-// Warnings of where a Pod may run and of what it names: without effect, renamed, or said twice.
+// Warns about ineffective, deprecated or duplicate entries in a Pod's affinity, topology spread
+// constraints, host aliases, DNS configuration and image pull secrets.
 import { formatIp, parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { child, children, isSet, text, texts } from '../../validation/field-accessors.js';
@@ -8,7 +9,7 @@ import { warningsMax } from './port-warnings.js';
 const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
 
-/** `path` leads to the spec. */
+/** `path` is the field path of the Pod spec. */
 export function placementWarnings(spec: JsonObject, path: string): string[] {
   const secrets = children(spec, 'imagePullSecrets');
   const affinity = child(spec, 'affinity') ?? {};
@@ -40,7 +41,7 @@ export function placementWarnings(spec: JsonObject, path: string): string[] {
   ];
 }
 
-/** So many of a list are looked at. */
+/** Only this many addresses of a list are checked. */
 const addressesMax = 1000;
 
 const longForms = (
@@ -107,7 +108,10 @@ function repeated(items: readonly JsonObject[], key: string, path: string): read
   });
 }
 
-/** Half a million items may have one each, and an answer has room for a few. */
+/**
+ * Stops at `maxWarnings`, because a list can have half a million items and a response can carry
+ * only a few warnings.
+ */
 function firstWarnings(
   items: readonly JsonObject[],
   warningOf: (item: JsonObject, index: number) => string | undefined,

@@ -1,4 +1,5 @@
-// What steers a pod to a node: affinity, tolerations, spread constraints, gates.
+// Validates a Pod's affinity, tolerations, topology spread constraints, and scheduling and
+// readiness gates.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isLabelValue } from '../../../apimachinery/validation/names.js';
 import {
@@ -13,12 +14,18 @@ import {
   uniqueBy,
 } from '../../validation/validators.js';
 import { child, children, isSet, text, textMap, texts } from '../../validation/field-accessors.js';
-import { atLeast, between, dnsLabel, labelSelector, qualifiedName } from '../../validation/value-validators.js';
+import {
+  atLeast,
+  between,
+  dnsLabel,
+  labelSelector,
+  qualifiedName,
+} from '../../validation/value-validators.js';
 import { nodeSelector, preferredTerm } from './node-selector.js';
 
 const keys = list(qualifiedName);
 
-/** Keys of labels that join the selector, so there must be one. */
+/** Label keys are merged into `labelSelector`, so the selector must be set. */
 const labelKeys =
   (field: string): Rule =>
   (term, at) => {
@@ -27,7 +34,10 @@ const labelKeys =
     else at.forbidden(field, 'must not be specified when labelSelector is not set');
   };
 
-/** A matchLabelKey was merged into the selector by `mergeLabelKeys`; a second mention is the user's. */
+/**
+ * Rejects a key that is in both `matchLabelKeys` and the selector. `mergeLabelKeys` adds each key
+ * to the selector once, so only a second occurrence came from the user.
+ */
 const keyOnce =
   (shownAt: string): Rule =>
   (term, at) => {
@@ -112,7 +122,7 @@ export const toleration = facts((toleration, at) => {
     if (problems.length > 0) at.invalid('operator', value, problems.join(';'));
   } else if (operator === 'Exists' && value !== '')
     at.invalid('operator', value, "value must be empty when `operator` is 'Exists'");
-  // `Lt` and `Gt` compare numbers with a feature gate that is off.
+  // `Lt` and `Gt` require a feature gate that is disabled.
   else if (['Lt', 'Gt'].includes(operator))
     at.unsupported('operator', operator, ['Equal', 'Exists', 'Lt', 'Gt']);
   else if (operator !== 'Exists') at.unsupported('operator', operator, ['Equal', 'Exists']);
@@ -137,7 +147,10 @@ const spreadRest = facts(
   { labelSelector },
 );
 
-/** Of constraints for the same domain, only the last counts as the first. */
+/**
+ * Among constraints with the same `topologyKey` and `whenUnsatisfiable`, all but the last are
+ * reported as duplicates.
+ */
 export const checkSpread: Rule = (spec, at) => {
   const constraints = children(spec, 'topologySpreadConstraints');
   if (constraints.length === 0) return;

@@ -1,4 +1,5 @@
-// Security profiles as annotations said them before there were fields: what warnings say of them, and a new Pod gets the field, too.
+// Warns about the legacy seccomp and AppArmor annotations, and copies AppArmor annotations to the
+// corresponding fields of a new Pod.
 import { equalJson, ownValue } from '../../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { child, ensure, isSet, text, textMap } from '../../validation/field-accessors.js';
@@ -8,7 +9,9 @@ import { namedContainers } from './spec.js';
 const withoutEffect = 'non-functional in v1.27+; use the "seccompProfile" field instead';
 const renamed = 'deprecated since v1.30; use the "appArmorProfile" field instead';
 
-/** Fills in the field of each container that has the annotation alone. Templates keep theirs as they are. */
+/**
+ * Sets `appArmorProfile` in each container that has only the annotation. Not applied to templates.
+ */
 export function takeAppArmorProfiles(pod: KubeObject, warn?: (text: string) => void): void {
   const spec = child(pod, 'spec');
   if (spec === undefined || text(spec, 'os', 'name') === 'windows') return;
@@ -21,11 +24,11 @@ export function takeAppArmorProfiles(pod: KubeObject, warn?: (text: string) => v
 interface Annotated {
   readonly container: JsonObject;
   readonly key: string;
-  /** Undefined: no profile has this name. */
+  /** Undefined if the annotation is not a valid profile. */
   readonly profile: JsonObject | undefined;
 }
 
-/** Containers whose AppArmor annotation says something that no field does. */
+/** Returns the containers whose AppArmor annotation is not already expressed by a field. */
 function annotatedAlone(pod: JsonObject, spec: JsonObject): readonly Annotated[] {
   const annotations = textMap(pod, 'metadata', 'annotations');
   if (!Object.keys(annotations).some((key) => key.startsWith(appArmorPrefix))) return [];
@@ -53,7 +56,7 @@ function profileOf(annotation: string): JsonObject | undefined {
     : undefined;
 }
 
-/** Of a Pod or a template; `path` leads to it, with a dot behind it, and is '' for a Pod. */
+/** `path` is '' for a Pod, and the field path with a trailing dot for a template. */
 export function profileWarnings(pod: JsonObject, path = ''): readonly string[] {
   const annotations = textMap(pod, 'metadata', 'annotations');
   const spec = child(pod, 'spec');
@@ -68,7 +71,7 @@ export function profileWarnings(pod: JsonObject, path = ''): readonly string[] {
       return isIgnored(key, container) ? [key] : [];
     }),
   ];
-  // A Pod's were told when it got the fields.
+  // For a Pod, these warnings were already emitted when the fields were set.
   const appArmor = path === '' ? [] : annotatedAlone(pod, spec);
   return [
     ...seccomp.map((key) => tell(key, withoutEffect)),

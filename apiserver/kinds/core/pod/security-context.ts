@@ -1,4 +1,5 @@
-// Security contexts of a pod and of its containers: ids, profiles, sysctls, and what excludes each other.
+// Validates the security contexts of a Pod and its containers: user and group IDs, profiles,
+// sysctls, and conflicting or OS-specific fields.
 import { noneOf } from '../../validation/union-validators.js';
 import {
   type Fact,
@@ -12,8 +13,21 @@ import {
   type Rule,
   unique,
 } from '../../validation/validators.js';
-import { asText, flag, isSet, optionalFlag, text, texts } from '../../validation/field-accessors.js';
-import { between, bytesMax, forbidden, oneOf, textThat } from '../../validation/value-validators.js';
+import {
+  asText,
+  flag,
+  isSet,
+  optionalFlag,
+  text,
+  texts,
+} from '../../validation/field-accessors.js';
+import {
+  between,
+  bytesMax,
+  forbidden,
+  oneOf,
+  textThat,
+} from '../../validation/value-validators.js';
 import { descendingPath } from './paths.js';
 import { allContainers, type PodScope } from './validation-context.js';
 import { windowsOptions } from './windows.js';
@@ -67,7 +81,10 @@ const sysctl = textThat(
   `must have at most ${sysctlMax} characters and match regex ${sysctlPattern}`,
 );
 
-/** What a setting would change on the node; `net.ipv4.x` and `net/ipv4/x` are the same one. */
+/**
+ * Sysctl prefixes that would affect the node if the Pod shares that host namespace. `net.ipv4.x`
+ * and `net/ipv4/x` name the same sysctl.
+ */
 const hostSysctls = [
   ['hostNetwork', ['net.']],
   ['hostIPC', ['kernel.shm', 'kernel.msg', 'fs.mqueue.']],
@@ -89,19 +106,19 @@ const podContext = facts<PodScope>({
   runAsUser: id,
   runAsGroup: id,
   supplementalGroups: list(id),
-  // On mount options a real API server agrees only with the feature gate SELinuxMount.
+  // kube-apiserver accepts `MountOption` only with the SELinuxMount feature gate.
   seLinuxChangePolicy: given(oneOf('Recursive')),
   sysctls: list({ name: [required(inTurn(sysctl, unique)), notOfHost] }),
   ...profiles,
 });
 
 const onlyHostUsers = 'when `hostUsers` is false';
-/** Their owners are the host's. */
+/** Block devices are owned by host users, so they cannot be used in a user namespace. */
 const withoutDevices = facts(
   allContainers(facts({ volumeDevices: optional(forbidden(onlyHostUsers)) })),
 );
 
-/** Namespaces of the host, and how upstream spells their fields. */
+/** Maps each host namespace field to its spelling in kube-apiserver's errors. */
 const hostNamespaces = { hostNetwork: 'hostNetwork', hostPID: 'HostPID', hostIPC: 'HostIPC' };
 
 export const podSecurity = facts<PodScope>(
@@ -194,7 +211,7 @@ const linuxContext = {
 };
 const linuxPod = facts({ ...linuxContext, ...allContainers(facts(linuxContext)) });
 
-/** What only makes sense on the other operating system. */
+/** Forbids fields that do not apply to the Pod's `os.name`. */
 export const operatingSystem = facts({ os: { name: required('cannot be empty') } }, (spec, at) => {
   const name = text(spec, 'os', 'name');
   if (name === 'windows') windowsPod(spec, at);

@@ -1,4 +1,4 @@
-// PodSpec: everything a pod's spec must satisfy, in a Pod and in a template.
+// Validates a PodSpec, in a Pod or in a template.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   facts,
@@ -37,7 +37,7 @@ const resourceClaim = facts(
 );
 const resourceClaims = list(resourceClaim);
 
-/** The rest of a spec refers to its volumes and claims. */
+/** Runs after volumes and resource claims are validated, because these fields refer to them. */
 const rest = facts<PodScope>(
   containers,
   checkPodLevelResources,
@@ -82,6 +82,7 @@ export const podSpec = facts({ terminationGracePeriodSeconds: present() }, check
 
 const containerLists = ['initContainers', 'containers', 'ephemeralContainers'];
 
+/** Lists all containers of the Pod spec at `path`, with their field paths. */
 export function namedContainers(spec: JsonObject, path: string): NamedContainer[] {
   const named: NamedContainer[] = [];
   for (const list of containerLists) {

@@ -1,4 +1,5 @@
-// What `kubectl get pods` says of a Pod under READY, STATUS and RESTARTS. All three begin with how far its init containers have come.
+// Computes the READY, STATUS and RESTARTS columns of `kubectl get pods`. All three depend on the
+// progress of the init containers.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { conditionOf } from '../../columns/cells.js';
 import { since } from '../../columns/duration.js';
@@ -6,11 +7,13 @@ import { child, children, flag, integer, isSet, text } from '../../validation/fi
 import { isSidecar } from './validation-context.js';
 
 interface Start {
-  /** Statuses of init containers up to the first that is not done; the others wait for that one. */
+  /**
+   * Init container statuses up to and including the first unfinished one. Later ones wait for it.
+   */
   readonly reached: readonly JsonObject[];
   readonly sidecars: readonly JsonObject[];
   readonly isDone: boolean;
-  /** The containers' own turn has come. */
+  /** True if the init containers are done or the Pod has the Initialized condition. */
   readonly isOver: boolean;
 }
 
@@ -45,7 +48,7 @@ export function readyText(pod: JsonObject): string {
   return `${ready.length}/${sidecarsOf(pod).length + children(pod, 'spec', 'containers').length}`;
 }
 
-/** Why it waits or has ended, in a word; '' when it runs. */
+/** Returns the reason why a container is waiting or terminated, or '' if it is running. */
 function wordOf(status: JsonObject): string {
   const ended = child(status, 'state', 'terminated');
   if (ended === undefined) return text(status, 'state', 'waiting', 'reason');
@@ -54,7 +57,7 @@ function wordOf(status: JsonObject): string {
   return text(ended, 'reason') || how;
 }
 
-/** The first of these that knows one. */
+/** Returns the first non-empty status, in order of precedence. */
 export function statusText(pod: JsonObject): string {
   const start = startOf(pod);
   return (
@@ -80,7 +83,7 @@ function containersWord(pod: JsonObject): string {
   const statuses = children(pod, 'status', 'containerStatuses');
   const word = statuses.map(wordOf).find((found) => found !== '') ?? '';
   if (word !== 'Completed') return word;
-  // One has done its work: what do the others do?
+  // One container has completed, so the status depends on the others.
   const isRunning = statuses.some(runsReady);
   if (isRunning && text(conditionOf(pod, 'Ready'), 'status') === 'True') return 'Running';
   const failed = statuses.find(
@@ -108,7 +111,7 @@ export function restartsText(pod: JsonObject, nowMs: number): string {
     : reached;
   const count = statuses.reduce((sum, status) => sum + integer(status, 'restartCount'), 0);
   const ends = statuses.map((status) => text(status, 'lastState', 'terminated', 'finishedAt'));
-  // Times in UTC are in the order of their texts.
+  // UTC timestamps sort correctly as strings.
   const last = ends.reduce((latest, end) => (end > latest ? end : latest), '');
   return count === 0 || last === '' ? String(count) : `${count} (${since(last, nowMs)} ago)`;
 }

@@ -1,4 +1,5 @@
-// What the status of a Pod may name: claims and resources that its spec asks for, and users that there can be. Part of status.ts.
+// Validates that the claims and resources in a Pod's status exist in its spec, and that the
+// reported user IDs are in range.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
   type Fact,
@@ -11,7 +12,14 @@ import {
   unique,
 } from '../../validation/validators.js';
 import { asText, child, children, isSet, text } from '../../validation/field-accessors.js';
-import { between, bytesMax, dnsLabel, oneOf, subdomain, textThat } from '../../validation/value-validators.js';
+import {
+  between,
+  bytesMax,
+  dnsLabel,
+  oneOf,
+  subdomain,
+  textThat,
+} from '../../validation/value-validators.js';
 
 const claimOf = (names: ReadonlySet<string>): Fact =>
   facts({
@@ -27,7 +35,7 @@ const claimOf = (names: ReadonlySet<string>): Fact =>
 
 type Containers = ReadonlyMap<string, JsonObject>;
 
-/** Which device of a claim stands for which resource of which container. */
+/** Validates a mapping from a container's extended resource to a request of the ResourceClaim. */
 const mappingOf = (containers: Containers): Fact =>
   facts((mapping, at) => {
     const [name, resource] = [text(mapping, 'containerName'), text(mapping, 'resourceName')];
@@ -59,7 +67,7 @@ const health = list({
   resourceID: unique,
 });
 
-/** `claim:name/request` is a device of a claim, anything else a resource. */
+/** `name` is either `claim:<name>/<request>` or the name of a requested resource. */
 function isAskedFor(container: JsonObject, name: string): boolean {
   if (!name.startsWith('claim:')) return isSet(container, 'resources', 'requests', name);
   return children(container, 'resources', 'claims').some((claim) => {

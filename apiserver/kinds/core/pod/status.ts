@@ -1,5 +1,4 @@
-// Writes to a pod's status: QoS and what was observed stay, terminated containers stay terminated, addresses are
-// addresses.
+// Prepares and validates updates to a Pod's status.
 import { parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { all, facts, isRepeated, list, type Rule, unchanged } from '../../validation/validators.js';
@@ -9,13 +8,13 @@ import { atLeast, ip, qualifiedName, subdomain } from '../../validation/value-va
 
 const systemConditions = new Set(['PodScheduled', 'Ready', 'Initialized']);
 
-/** What kubelets leave out, being older than it or having nothing to say, they do not mean to clear. */
+/** Preserves `qosClass` and `observedGeneration` if the update omits them, as older kubelets do. */
 export function preparePodStatus(pod: KubeObject, old: KubeObject): void {
   const status = ensure(pod, 'status');
   const before = child(old, 'status');
   if (text(status, 'qosClass') === '') carry('qosClass', status, before);
   keepObservedGeneration(status, before);
-  // Of several of a type the first counts.
+  // If several conditions have the same type, the first one is used.
   const known = new Map(
     children(before, 'conditions')
       .toReversed()
@@ -34,7 +33,7 @@ function carry(key: string, next: JsonObject, old: JsonObject | undefined): void
   if (value !== undefined) next[key] = value;
 }
 
-/** The server names the path otherwise. */
+/** These errors use kube-apiserver's path, `metadata.conditions[i].Type`. */
 const conditionTypes = facts({
   conditions: list(
     facts((condition, at) => {
@@ -44,7 +43,7 @@ const conditionTypes = facts({
   ),
 });
 
-/** `podIPs`, `hostIPs`: objects with one address, of one family each. */
+/** Validates `podIPs` and `hostIPs`, which may have one address per IP family. */
 const addresses = all(
   list(
     facts((item, at) => {
@@ -90,7 +89,10 @@ export const checkPodStatus: Rule<KubeObject> = (pod, at) => {
     at.invalid('status.hostIPs[0].ip', text(first, 'ip'), 'must be equal to `hostIP`');
 };
 
-/** A container that ended stays so, unless its policy, or the pod's, starts it again. */
+/**
+ * A terminated container must stay terminated, unless its own or the Pod's restart policy restarts
+ * it.
+ */
 const checkTransitions: Rule<KubeObject> = (status, at) => {
   const spec = child(at.scope, 'spec');
   const policy = text(spec, 'restartPolicy');

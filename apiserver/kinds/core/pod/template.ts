@@ -1,5 +1,13 @@
-// PodTemplateSpec, as every workload kind carries one.
-import { above, type Fact, facts, given, optional, present, struct } from '../../validation/validators.js';
+// Validates the PodTemplateSpec of a workload.
+import {
+  above,
+  type Fact,
+  facts,
+  given,
+  optional,
+  present,
+  struct,
+} from '../../validation/validators.js';
 import { annotations, forbidden, labels, oneOf } from '../../validation/value-validators.js';
 import { annotationsMatchFields, podAnnotations } from './annotations.js';
 import type { PodIdentity } from './validation-context.js';
@@ -7,7 +15,7 @@ import { podSpec } from './spec.js';
 
 const anonymous: PodIdentity = { isPod: false, name: '' };
 
-/** Labels and annotations; the server names them without `metadata`. */
+/** kube-apiserver reports errors in labels and annotations without the `metadata` path segment. */
 const templateMeta = facts(
   { metadata: above(1, facts({ labels, annotations })) },
   podAnnotations('annotations'),
@@ -30,7 +38,7 @@ export const podTemplateSpec = present(
   ),
 );
 
-/** Of controllers whose pods run for ever. */
+/** Validates the template of a controller whose Pods run indefinitely. */
 export const alwaysRestarts = (kind: string): Fact =>
   struct({
     spec: struct({

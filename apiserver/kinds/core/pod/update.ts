@@ -1,5 +1,6 @@
-// What an update may change of a Pod. `free` lists where it may differ from the stored one; whatever else does is told in one error, at
-// the end. What is free in one direction only, such as a deadline that may come closer, has a rule of its own before that.
+// Validates Pod updates. `mutableFields` lists the fields that may change, and all other changes
+// are reported in one final error. Fields that may change in only one direction, such as a deadline
+// that may only decrease, have their own checks before that.
 import { ownValue } from '../../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -33,10 +34,13 @@ const free: Free = {
   activeDeadlineSeconds: always,
   tolerations: always,
   schedulingGates: always,
-  // A negative one was possible once, and means 1.
+  // Negative values used to be accepted and mean 1.
   terminationGracePeriodSeconds: (before, after) => Number(before) < 0 && after === 1,
 };
-/** Until the last gate has gone, no scheduler has looked at it (KEP-3838). */
+/**
+ * The scheduler ignores a Pod until its last scheduling gate is removed, so more fields may change
+ * until then (KEP-3838).
+ */
 const freeWhileGated: Free = {
   ...free,
   nodeSelector: always,
@@ -46,7 +50,7 @@ const freeWhileGated: Free = {
 const refusal =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
 
-/** Speaks of the new spec; the stored one is in its scope. */
+/** Validates the new spec. The old spec is the scope. */
 type SpecRule = Rule<JsonObject>;
 
 const isGated = (spec: JsonObject): boolean => children(spec, 'schedulingGates').length > 0;
@@ -71,8 +75,10 @@ const staysSet: SpecRule = (spec, at) => {
     at.invalid(deadline, null, 'must not update from a positive integer to nil value');
 };
 
-/** All but how long it holds. */
-/** The lengths keep two apart that read the same. A list may have half a million. */
+/**
+ * Returns a key that covers every field except `tolerationSeconds`. The length prefixes keep the
+ * concatenation unambiguous. It must be cheap, because a list can have half a million tolerations.
+ */
 function tolerated(item: JsonObject): string {
   const [key, operator, value] = [text(item, 'key'), text(item, 'operator'), text(item, 'value')];
   return `${key.length} ${operator.length} ${value.length} ${key}${operator}${value}${text(item, 'effect')}`;
@@ -114,7 +120,10 @@ const needed = ['nodeAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'
 const termsOf = (spec: JsonObject): readonly JsonObject[] =>
   children(spec, 'affinity', ...needed, 'nodeSelectorTerms');
 
-/** Nodes match when one term does, and a term when all its requirements do: so more requirements mean fewer nodes. */
+/**
+ * Terms are ORed and their requirements are ANDed, so adding requirements can only match fewer
+ * nodes.
+ */
 const termsOnlyNarrow: SpecRule = (spec, at) => {
   const before = termsOf(at.scope);
   if (before.length === 0 || !isGated(at.scope)) return;
@@ -135,7 +144,7 @@ const termsOnlyNarrow: SpecRule = (spec, at) => {
 
 const requirementLists = ['matchExpressions', 'matchFields'] as const;
 
-/** A term without requirements matches nothing: with some it would match more. */
+/** An empty term matches no nodes, so adding requirements to it would widen it. */
 const isNarrower = (term: JsonObject, before: JsonObject): boolean =>
   requirementLists.some((field) => children(before, field).length > 0)
     ? requirementLists.every((field) => {
@@ -144,7 +153,7 @@ const isNarrower = (term: JsonObject, before: JsonObject): boolean =>
       })
     : sameMeaning(term, before);
 
-/** As the server shows it: by the names that fields have in Go, absent ones included. */
+/** Formats a term as kube-apiserver's errors do: with Go field names and including unset fields. */
 const shownTerm = (term: JsonObject): JsonObject => ({
   MatchExpressions: shownRequirements(term['matchExpressions']),
   MatchFields: shownRequirements(term['matchFields']),
@@ -178,18 +187,18 @@ const checkSpec = inSteps<JsonObject>(
   { rule: nothingElse },
 );
 
-/** Of spec; `metadata` has rules that hold for all kinds. */
+/** Validates changes to the spec. Metadata is validated generically for all kinds. */
 export const checkPodUpdate: Rule<KubeObject> = (pod, at) => {
   at.with(child(at.scope, 'spec') ?? {}).check('spec', child(pod, 'spec') ?? {}, checkSpec);
 };
 
-/** Whoever runs the containers reads these once. */
+/** These annotations are immutable, because the kubelet reads them only once. */
 const fixedAnnotations = [
   { what: 'AppArmor annotations', has: (key: string) => key.startsWith(appArmorPrefix) },
   { what: 'mirror pod annotation', has: (key: string) => key === mirrorAnnotation },
 ];
 
-/** In every write of a stored Pod, its status included. */
+/** Applies to every update of a Pod, including status updates. */
 export const checkAnnotationsUpdate: Rule<KubeObject> = (pod, at) => {
   const before = textMap(at.scope, 'metadata', 'annotations');
   const next = textMap(pod, 'metadata', 'annotations');

@@ -1,11 +1,11 @@
-// Defaults of a pod's volumes: one without a source is an emptyDir, file modes are 0644.
+// Defaults for a Pod's volumes. A volume without a source becomes an emptyDir.
 import { always, defaults, each, when, whenEmpty } from '../../validation/defaults.js';
 import { asText } from '../../validation/field-accessors.js';
 import { canonical, canonicalAmounts } from '../../validation/quantities.js';
 import { fieldRefDefaults } from './downward-api.js';
 import { defaultPullPolicy } from './image.js';
 
-/** Sources that pods and persistent volumes share. */
+/** Defaults for the volume sources that Pods and PersistentVolumes share. */
 export const volumeSourceDefaults = defaults({
   hostPath: defaults({ type: '' }),
   iscsi: defaults({ iscsiInterface: whenEmpty('default') }),
@@ -23,13 +23,13 @@ export const volumeSourceDefaults = defaults({
   scaleIO: defaults({ storageMode: whenEmpty('ThinProvisioned'), fsType: whenEmpty('xfs') }),
 });
 
-/** Of a PersistentVolumeClaimSpec, wherever it stands. */
+/** Defaults for a PersistentVolumeClaimSpec, in a PVC or in a template. */
 export const claimSpecDefaults = always({
   volumeMode: 'Filesystem',
   resources: defaults({ requests: canonicalAmounts, limits: canonicalAmounts }),
 });
 
-/** 0644 */
+/** The file mode 0644, in decimal. */
 const defaultMode = 420;
 const files = { items: each(fieldRefDefaults) };
 

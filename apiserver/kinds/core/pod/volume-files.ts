@@ -1,4 +1,4 @@
-// The files a volume shows: keys of a Secret or ConfigMap, and the pod's own fields.
+// Validates the items of Secret, ConfigMap and downward API volumes.
 import { facts, given, required } from '../../validation/validators.js';
 import { isSet } from '../../validation/field-accessors.js';
 import { between } from '../../validation/value-validators.js';

@@ -1,26 +1,30 @@
-// Warnings of files in one volume that take each other's place, or lie where another one is a folder.
+// Warns about overlapping paths in a volume: two files with the same path, or a file whose path is
+// a parent directory of another.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { child, children, isEmpty, isSet, text } from '../../validation/field-accessors.js';
 import { warningsMax } from './port-warnings.js';
 
 interface File {
   readonly path: string;
-  /** '' where the volume has one source. */
+  /** Empty unless the volume is projected. */
   readonly source: string;
 }
 
-/** A volume may have tens of thousands of files, and each is compared with those before it: so many times in a Pod. */
+/**
+ * The comparison budget per Pod. The check is quadratic, and a volume can have tens of thousands of
+ * files.
+ */
 const comparisonsMax = 100_000;
-/** What looking at a volume takes. */
+/** The cost of visiting a volume, in comparisons. */
 const comparisonsOfVolume = 20;
 
-/** Reading so many of two paths takes as long as a comparison. */
+/** Comparing this many characters of two paths costs as much as one comparison. */
 const charactersOfComparison = 10;
 
 const sourcesMax = 100;
 const withFiles = new Set(['configMap', 'secret', 'downwardAPI', 'projected']);
 
-/** Of a Pod's spec. */
+/** Returns the warnings for all volumes of a Pod spec. */
 export function overlappingFiles(spec: JsonObject): string[] {
   const warnings: string[] = [];
   const left = { comparisons: comparisonsMax };
@@ -65,7 +69,7 @@ const projectedItems: readonly (readonly [field: string, what: Named])[] = [
   ['downwardAPI', downwardApi],
 ];
 
-/** More than can be compared. */
+/** More files than this would exceed the comparison budget anyway. */
 const filesMax = 1000;
 const itemsOf = (source: JsonObject, shown: string): readonly File[] =>
   children(source, 'items')

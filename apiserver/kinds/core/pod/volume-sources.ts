@@ -1,5 +1,5 @@
-// Volume sources that pods and persistent volumes share: what each must say. The odd spellings in some
-// field paths are the real server's.
+// Validates the volume sources that Pods and PersistentVolumes share. The misspellings in some
+// field paths match kube-apiserver.
 import { goPattern } from '../../../schema/regex/re2.js';
 import {
   type Fact,
@@ -15,7 +15,7 @@ import { flag, isSet, text, textMap, texts } from '../../validation/field-access
 import { between, dnsLabel, format, textThat } from '../../validation/value-validators.js';
 import { pathWithoutBacksteps } from './paths.js';
 
-/** For `oneField`. */
+/** Error messages for the union of volume sources. */
 export const oneVolumeType = {
   none: 'must specify a volume type',
   more: 'may not specify more than 1 volume type',
@@ -26,7 +26,8 @@ const partition = between(0, 255, 'must be between 1 and 255, inclusive');
 const lun = between(0, 255, 'must be between 0 and 255, inclusive');
 
 const initiators: Readonly<Record<string, (value: string) => boolean>> = {
-  // Not bound to the beginning, as upstream, so JavaScript's expressions would begin again at each `iqn`.
+  // As in kube-apiserver, the pattern is not anchored at the start. It uses the Go regexp engine,
+  // because JavaScript's would backtrack from every occurrence of `iqn`.
   iqn: (value) =>
     goPattern('iqn\\.\\d{4}-\\d{2}\\.([[:alnum:]-.]+)(:[^,;*&$|\\s]+)$').matches(value) === true,
   eui: (value) => /^eui.[0-9A-Za-z]{16}$/.test(value),
@@ -93,7 +94,9 @@ const checkFlexOptions: Rule = (source, at) => {
   }
 };
 
-/** What the URI of an Azure disk begins with, and how the server shows the whole form. */
+/**
+ * The required prefix of each kind of Azure disk URI, and the format shown in the error message.
+ */
 const azureDisks = {
   managed: [
     '/subscriptions/',
@@ -115,7 +118,7 @@ const checkAzureUri: Rule = (source, at) => {
 const monitors = required();
 const absolutePath = textThat((path) => path.startsWith('/'), 'must be an absolute path');
 
-/** Those whose secrets, if any, have no namespace, or are not looked at. */
+/** Sources whose secret reference, if they have one, has no namespace or is not validated. */
 export const sharedSources = {
   hostPath: facts({ path: required(pathWithoutBacksteps) }),
   gcePersistentDisk: shownAs('persistentDisk', facts({ pdName: required(), partition })),
@@ -137,7 +140,7 @@ export const sharedSources = {
   scaleIO: facts({ gateway: required(), system: required(), volumeName: required() }),
 };
 
-/** Sources whose secret a pod names in its own namespace, and a persistent volume in any. */
+/** Sources whose secret reference is local in a Pod but has a namespace in a PersistentVolume. */
 export const sourcesWithSecret = (secretRef: Fact) => ({
   cinder: facts({ volumeID: required(), secretRef }),
   storageos: facts({

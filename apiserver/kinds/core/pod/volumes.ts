@@ -1,4 +1,4 @@
-// Volumes of a pod: unique names and exactly one well-formed source each.
+// Validates a Pod's volumes. Each needs a unique name and exactly one source.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 import { claimTemplate } from '../persistent-volume-claim/claim-spec.js';
@@ -17,7 +17,7 @@ import { oneVolumeType, sharedSources as shared, sourcesWithSecret } from './vol
 const files = { defaultMode: fileMode, items: list(keyToPath) };
 const { cinder, storageos } = sourcesWithSecret(facts({ name: required() }));
 
-/** In the order in which the server looks for a source. */
+/** Listed in the order in which kube-apiserver checks them. */
 const sources = {
   emptyDir: facts((source, at) => {
     const limit = quantityOf(source['sizeLimit']);
@@ -85,7 +85,7 @@ const volume = facts<PodIdentity>(
 );
 const podImage = facts({ reference: required() });
 
-/** Returns the volumes that mounts may refer to: the well-formed ones. */
+/** Validates the volumes and returns the valid ones, which mounts may refer to. */
 export function checkVolumes(spec: JsonObject, at: Place<PodIdentity>): Map<string, JsonObject> {
   const usable = new Map<string, JsonObject>();
   const volumes = children(spec, 'volumes');

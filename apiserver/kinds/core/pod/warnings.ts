@@ -1,7 +1,15 @@
-// Warnings on creating a pod or a workload: legal, but deprecated, duplicate or without effect.
+// Warnings for Pods and Pod templates about fields that are valid but deprecated, duplicated or
+// ineffective.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { isDns1123Label } from '../../../apimachinery/validation/names.js';
-import { child, children, integer, isSet, text, textMap } from '../../validation/field-accessors.js';
+import {
+  child,
+  children,
+  integer,
+  isSet,
+  text,
+  textMap,
+} from '../../validation/field-accessors.js';
 import {
   annotationWarnings,
   fractionsOf,
@@ -32,13 +40,16 @@ export function podWarnings(pod: KubeObject, old: KubeObject | undefined): strin
   ];
 }
 
-/** Of a kind whose template is in its spec. Who changes neither has heard them. */
+/**
+ * Warns about `spec.template`. An update that leaves the generation unchanged gets no warnings,
+ * because they were already returned.
+ */
 export const workloadWarnings = (workload: KubeObject, old: KubeObject | undefined): string[] =>
   old !== undefined && workload.metadata.generation === old.metadata.generation
     ? []
     : templateWarnings(child(workload, 'spec', 'template'), 'spec.template');
 
-/** Of a workload's template; `path` leads to it. */
+/** Warns about the Pod template at `path`. */
 export function templateWarnings(template: JsonObject | undefined, path: string): string[] {
   return template === undefined
     ? []
@@ -83,7 +94,7 @@ function warnDuplicates(container: JsonObject, path: string, warnings: string[])
   const names = new Set<string>();
   children(container, 'env').forEach((variable, index) => {
     const name = text(variable, 'name');
-    // `PATH=$(PATH):/more` adds to what was there.
+    // A value such as `PATH=$(PATH):/more` extends the earlier definition instead of hiding it.
     const keeps = !isSet(variable, 'valueFrom') && addsTo(text(variable, 'value'), `$(${name})`);
     if (names.has(name) && !keeps)
       warnings.push(

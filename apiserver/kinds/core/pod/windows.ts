@@ -1,4 +1,5 @@
-// Windows options of a security context: GMSA credentials, the user name, host process containers.
+// Validates the Windows options of a security context: GMSA credentials, the user name and
+// HostProcess containers.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { facts, given, type Rule } from '../../validation/validators.js';
 import { flag, optionalFlag } from '../../validation/field-accessors.js';
@@ -76,7 +77,7 @@ const countContainers = facts(
   ),
 );
 
-/** All containers or none, and only on the host's network. */
+/** Either all containers or none must be HostProcess containers, and they require `hostNetwork`. */
 export const checkHostProcess: Rule = (spec, at) => {
   const counts: Counts = { ofPod: hostProcessOf(spec), hostProcesses: 0, containers: 0 };
   countContainers(spec, at.with(counts));
