@@ -1,6 +1,7 @@
-// Driver: runs the Raft core. It turns each Ready into effects in the order the core's promises need:
-// send, save (one write + one fdatasync), report saved, send what depends on it. Committed entries
-// are applied while the disk works. Everything that arrives in one turn of the event loop goes in one round.
+// Runs the Raft core's Ready loop. Each Ready is processed in the order that safety requires: send,
+// persist (one write and one fdatasync), report it as saved, then send the messages that depend on
+// it. Committed entries are applied while the write is in progress. All input from one event-loop
+// iteration is batched into one Ready.
 import assert from 'node:assert/strict';
 import type { Clock } from '../../runtime/clock.js';
 import { noMember, type MemberId, type Ready } from './raft/message.js';
@@ -13,9 +14,9 @@ export interface DriverOptions {
   readonly clock: Clock;
   readonly heartbeatMs: number;
   readonly electionMs: number;
-  /** Runs a task after the current turn of the event loop. */
+  /** Runs a task after the current event-loop iteration. */
   readonly defer: (task: () => void) => void;
-  /** The disk failed or an invariant broke: the process must not go on. */
+  /** Called on a disk failure or an invariant violation. The process must then exit. */
   readonly fatal: (error: unknown) => void;
 }
 
@@ -27,7 +28,7 @@ export class Driver {
   #again = false;
   #stopped = false;
   #isBroken = false;
-  /** Since when a round waits for the disk. */
+  /** When the WAL write in progress started, or undefined if there is none. */
   #savingSinceMs: number | undefined;
   #isSendingUrgent = false;
   #cancelTick: () => void = () => undefined;
@@ -50,8 +51,9 @@ export class Driver {
   }
 
   /**
-   * All that comes from outside reaches the core through here. A broken invariant ends the member, whoever called: timers
-   * and transports would swallow the error, and the member would hang without a word.
+   * Runs `action` on the Raft core. All external input goes through this method, so that an
+   * invariant violation stops the member. Timers and transports would otherwise swallow the error
+   * and leave the member hanging.
    */
   tell(act: (raft: Raft) => void): void {
     if (this.#stopped) return;
@@ -64,14 +66,14 @@ export class Driver {
     this.wake();
   }
 
-  /** Entries were applied outside of a round. */
+  /** Called when entries were applied outside the Ready loop. */
   applied(): void {
     if (this.#stopped) return;
     this.#release();
     this.wake();
   }
 
-  /** Something changed in the core or in what waits for it. */
+  /** Schedules the Ready loop, because the core or a request queue has changed. */
   wake(): void {
     if (this.#running) {
       this.#again = true;
@@ -84,7 +86,7 @@ export class Driver {
       this.#scheduled = false;
       if (this.#stopped) return;
       if (this.#running) {
-        // Asked for while a round began, which now waits for the disk: saves do not overlap.
+        // A loop has started since this task was scheduled, and saves must not overlap.
         this.wake();
         return;
       }
@@ -94,7 +96,7 @@ export class Driver {
         })
         .finally(() => {
           this.#running = undefined;
-          // Asked for between the last round's end and here.
+          // wake() may have been called after the loop's last iteration.
           if (!this.#again) return;
           this.#again = false;
           this.wake();
@@ -109,7 +111,9 @@ export class Driver {
     this.#rejectAll();
   }
 
-  /** The disk failed or an invariant broke: nothing more is done or acknowledged here. */
+  /**
+   * Stops the member after a disk failure or an invariant violation. Nothing more is acknowledged.
+   */
   fail(error: unknown): void {
     if (this.#isBroken) return;
     this.#isBroken = true;
@@ -135,15 +139,16 @@ export class Driver {
     reads.tick(nowMs);
     confChanges.tick(nowMs);
     this.tell((raft) => {
-      // Who applies entries hears it as well, but there may be none for long.
+      // Applying an entry also reports a failed commit, but an idle member applies none.
       machine.throwIfFailed();
       raft.tick();
     });
   }
 
   /**
-   * Heartbeats and their answers promise nothing about the disk and do not wait for it: a slow sync costs no leader its
-   * place. One that hangs does, since nothing is written as long as this member leads.
+   * Sends heartbeats and their responses during a WAL write. They do not depend on the disk, so a
+   * slow fsync does not cost the leader its leadership. They stop after two election timeouts,
+   * because a leader with a hung disk would block all writes.
    */
   #sendUrgent(): void {
     const { raft, outbox } = this.#inside;
@@ -175,7 +180,8 @@ export class Driver {
       outbox.send(ready.send);
       if (ready.save) marks.logged(ready.save.entries);
       const saving = ready.save ? log.save(ready.save) : undefined;
-      // Awaited below; when applying fails first, a save that fails too has nobody else to tell.
+      // The promise is awaited below. This prevents an unhandled rejection if applying throws
+      // first.
       saving?.catch(() => undefined);
       this.#advance(ready);
       if (saving) {
@@ -183,7 +189,7 @@ export class Driver {
         await saving;
         this.#savingSinceMs = undefined;
       }
-      // Meanwhile a message may have broken an invariant: nothing more is promised.
+      // A message may have violated an invariant during the write, so acknowledge nothing more.
       if (this.#isBroken) return;
       if (ready.save) marks.saved(ready.save.entries);
       if (ready.save?.snapshot) await this.#install(arrival);
@@ -224,7 +230,7 @@ export class Driver {
     marks.committed(ready.apply);
     applier.apply(ready.apply);
     for (const read of ready.reads) reads.confirm(read);
-    // Reads in droppedReads had nobody to be asked of; they are asked again in a while.
+    // Reads in `droppedReads` found no leader. LinearizableReads retries them on a timer.
     this.#release();
   }
 
@@ -235,7 +241,7 @@ export class Driver {
   }
 
   async #install(arrival: Arrival | undefined): Promise<void> {
-    assert(arrival, 'the core takes a snapshot only when its data is here');
+    assert(arrival, 'Raft restores a snapshot only after its data was received');
     const { applier, snapshots } = this.#inside;
     applier.overtaken();
     await snapshots.install(arrival);

@@ -1,4 +1,4 @@
-// Where log entries are on their way, for the trace.
+// Emits trace events as log entries are appended, persisted and committed.
 import type { Tracer } from '../trace.js';
 import type { Proposals } from './proposals.js';
 import type { Entry, MemberId, Message } from './raft/message.js';
@@ -28,7 +28,7 @@ export class EntryMarks {
     if (last) this.#trace.mark?.('saved', { index: last.index, member: this.#self });
   }
 
-  /** Followers tell their leader what they have saved. */
+  /** Records that a follower has persisted entries, based on its append response. */
   heard(message: Message): void {
     if (message.type !== 'append-reply' || message.rejected) return;
     this.#trace.mark?.('saved', { index: message.index, member: message.from });

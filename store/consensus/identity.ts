@@ -1,5 +1,5 @@
-// Member and cluster ids, derived as etcd derives them, so that the same flags give the same ids:
-// the first 8 bytes of SHA-1 over the sorted peer URLs and the cluster token.
+// Derives member and cluster IDs as etcd does, so that the same flags produce the same IDs. A
+// member ID is the first 8 bytes of the SHA-1 of the sorted peer URLs and the cluster token.
 import { createHash } from 'node:crypto';
 import type { MemberId } from './raft/message.js';
 
@@ -9,7 +9,10 @@ const firstEightBytes = (parts: readonly (string | Uint8Array)[]): bigint => {
   return hash.digest().readBigUInt64BE(0);
 };
 
-/** @param addedAtSeconds for a member that joins later: Unix time, so that a re-added one gets a new id */
+/**
+ * @param addedAtSeconds the Unix time at which a member joins an existing cluster. It gives a
+ * re-added member a new ID.
+ */
 export function memberIdOf(
   peerUrls: readonly string[],
   clusterToken: string,

@@ -1,12 +1,12 @@
-// The time that a member spent before it could reach anybody counts towards its first election, as with etcd's
-// --initial-election-tick-advance: a cluster that starts has its leader about one election timeout sooner. A few ticks are
-// left, so that a leader who is there already is heard first.
+// Fast-forwards the first election timeout, like etcd's --initial-election-tick-advance, so that a
+// starting cluster elects a leader about one election timeout sooner. A few ticks remain, so that
+// the heartbeat of an existing leader can arrive first.
 import type { Clock } from '../../runtime/clock.js';
 import type { MemberId, Membership } from './raft/message.js';
 
 export interface EarlyElectionParts {
   readonly replica: { readonly hasLeader: boolean; readonly membership: Membership };
-  /** As if so many ticks had passed. */
+  /** Advances the election timer by this many ticks. */
   readonly advance: (ticks: number) => void;
   readonly isReached: (member: MemberId) => boolean;
   readonly clock: Clock;
@@ -17,7 +17,10 @@ export interface EarlyElectionParts {
 const looksMax = 50;
 const ticksLeft = 2;
 
-/** Once a majority can be reached; not later than after `looksMax` heartbeats. Returns the function that ends it. */
+/**
+ * Advances the election timer once a quorum is reachable, giving up after `maxPolls` heartbeat
+ * intervals. Returns a function that cancels it.
+ */
 export function hastenFirstElection(parts: EarlyElectionParts): () => void {
   const { replica, advance, isReached, clock, heartbeatMs, electionMs } = parts;
   let cancel: () => void = () => undefined;

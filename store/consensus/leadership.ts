@@ -1,4 +1,4 @@
-// Who leads, as this member sees it, and from when on it may itself act as the leader.
+// Tracks the current leader, and whether this member is ready to act as leader.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import { noMember, type MemberId } from './raft/message.js';
@@ -8,7 +8,7 @@ export class Leadership {
   readonly #raft: Raft;
   readonly #appliedIndex: () => number;
   readonly #clock: Clock;
-  /** First index of this member's current leadership; it leads in earnest once that is applied. */
+  /** The index that this member must apply before it acts as leader in the current term. */
   #leadsFrom = Infinity;
   #leadsInTerm = 0;
   #wasLeading = false;
@@ -24,12 +24,15 @@ export class Leadership {
     return this.#raft.role === 'leader';
   }
 
-  /** Leads, and has applied the first entry of its term: knows all that was acknowledged before. */
+  /**
+   * True if this member is the leader and has applied the first entry of its term, so its state
+   * includes every previously acknowledged write.
+   */
   get isLeading(): boolean {
     return this.isLeader && this.#appliedIndex() >= this.#leadsFrom;
   }
 
-  /** 0n = none known. */
+  /** 0n if no leader is known. */
   get leader(): MemberId {
     return this.#raft.leader;
   }
@@ -38,13 +41,13 @@ export class Leadership {
     return this.leader !== noMember;
   }
 
-  /** Role, leader or term have changed in the core. */
+  /** Called when the role, leader or term changes in the Raft core. */
   noteState(): void {
     const { term, lastIndex } = this.#raft;
     if (!this.isLeader) {
       this.#leadsFrom = Infinity;
     } else if (this.#leadsInTerm !== term) {
-      // The empty entry a new leader appends is the first it may count on (Raft §8); it is at or before the end.
+      // A new leader must first commit its no-op entry (Raft §8), which is at or before lastIndex.
       this.#leadsInTerm = term;
       this.#leadsFrom = lastIndex;
     }
@@ -55,7 +58,10 @@ export class Leadership {
     if (this.isLeading !== this.#wasLeading) this.#tell();
   }
 
-  /** Called at every change of role, leader, term or isLeading; returns how to stop listening. */
+  /**
+   * Calls `listener` when the role, leader, term or `isLeading` changes. Returns a function that
+   * unsubscribes.
+   */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => {
@@ -63,7 +69,10 @@ export class Leadership {
     };
   }
 
-  /** Looks at every change. Error: 'timeout'. */
+  /**
+   * Resolves once `predicate` holds, checking it on every change.
+   * @throws StoreError 'timeout'.
+   */
   until(isTrue: () => boolean, timeoutMs: number): Promise<void> {
     if (isTrue()) return Promise.resolve();
     return new Promise((resolve, reject) => {

@@ -1,17 +1,17 @@
-// Limits of a replica. Only tests and the simulation tune any of them; each is told where it is used.
+// The limits of a Replica. Only tests and the simulation override them.
 import type { RaftConfig } from './raft/message.js';
 import type { ProposalLimits } from './proposals.js';
 
 export interface ReplicaLimits {
-  /** Entries and bytes of log kept behind what the tables hold, for members that lag. */
+  /** The entries and bytes of already applied log that are retained for slow followers. */
   readonly trailingEntries: number;
   readonly trailingBytes: number;
-  /** The log is looked at for compaction each time this many entries have become durable in the tables. */
+  /** Log compaction is considered each time this many entries become durable in the backend. */
   readonly compactEveryEntries: number;
-  /** The log is not cut under a snapshot on its way before it holds this much. */
+  /** While a snapshot is being sent, the log after it is retained up to this size. */
   readonly heldBytesMax: number;
   readonly snapshotChunkBytes: number;
-  /** A request that waits for others ends after this and two election timeouts (etcd: 5 s). */
+  /** The request timeout is this value plus two election timeouts. etcd uses 5 s. */
   readonly timeoutBaseMs: number;
 }
 

@@ -1,6 +1,7 @@
-// Reads: callers that wait until this member's state holds every write acknowledged before they asked (ReadIndex). Those of
-// one turn share a question; a question without an answer is asked again under a new id each 500 ms. As in etcd, a new leader
-// fails the reads that wait on the old one with 'leader-changed'; those not asked yet are asked of the new one.
+// Makes linearizable reads wait until the local state includes every write acknowledged before they
+// started. Reads from one event-loop iteration share a ReadIndex request, which is retried with a
+// new ID every 500 ms. As in etcd, a leader change fails in-flight reads with 'leader-changed'.
+// Reads that were not sent yet go to the new leader.
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import type { ReadState } from './raft/message.js';
 
@@ -12,7 +13,7 @@ interface Waiter {
 
 interface Question {
   readonly waiters: readonly Waiter[];
-  /** When to ask again; a question the core dropped has to wait for it, too. */
+  /** When to retry. A request that the Raft core dropped also waits until then. */
   readonly againMs: number;
 }
 
@@ -37,12 +38,11 @@ export class Reads {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Nothing is confirmed any more. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
 
-  /** Errors: 'timeout', 'leader-changed', 'too-many-requests', 'stopped'. */
+  /** @throws StoreError 'timeout', 'leader-changed', 'too-many-requests' or 'stopped'. */
   add(nowMs: number): Promise<void> {
     if (this.#isClosed) return Promise.reject(new StoreError('stopped'));
     if (this.#count >= waitersMax) return Promise.reject(new StoreError('too-many-requests'));
@@ -52,7 +52,7 @@ export class Reads {
     });
   }
 
-  /** Hands what is new to the core, as one question. */
+  /** Submits all new reads to the Raft core as one ReadIndex request. */
   ask(nowMs: number, requestRead: (id: bigint) => void): void {
     if (this.#new.length === 0) return;
     const waiters = this.#new;
@@ -64,7 +64,7 @@ export class Reads {
 
   confirm({ id, index }: ReadState): void {
     const question = this.#asked.get(id);
-    // Asked again under another id.
+    // The request has been retried under another ID.
     if (!question) return;
     this.#asked.delete(id);
     this.#confirmed.push({ index, waiters: question.waiters });
@@ -86,7 +86,7 @@ export class Reads {
     }
   }
 
-  /** Time passed: deadlines, and questions to be asked again. */
+  /** Expires reads that are past their deadline and requeues requests that are due for a retry. */
   tick(nowMs: number): void {
     this.#new = this.#expire(this.#new, nowMs);
     for (const [id, question] of this.#asked) {

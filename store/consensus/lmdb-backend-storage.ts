@@ -1,5 +1,6 @@
-// Keeps a member's tables on disk. An incoming snapshot is staged in the directory `incoming`, then
-// renamed to `db.snapshot-<hex index>` when it is complete. One more rename makes it the database.
+// Stores a member's backend on disk. An incoming snapshot is staged in the directory `incoming`,
+// then renamed to `db.snapshot-<hex index>` when it is complete. One more rename makes it the
+// database.
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseFiles } from '../backend/database-files.js';
@@ -48,7 +49,7 @@ export function lmdbTablesHome(folder: string, options: LmdbOptions = {}): Table
     },
     async adopt() {
       const name = sealed();
-      if (name === undefined) throw new Error('no tables are sealed');
+      if (name === undefined) throw new Error('there is no sealed snapshot to adopt');
       await current?.retire();
       const files = new DatabaseFiles(folder, options.files);
       files.finishReplace(files.replace(join(folder, name)));

@@ -1,9 +1,11 @@
-// MessagePack for what members write into the log and to one another. The package's plain part: its native one makes text
-// faster to read, of which there is little here, and a store in memory is to load no native code.
+// The MessagePack codec for log entries and peer requests. It uses msgpackr's pure JavaScript
+// build, so that an in-memory store loads no native code. The native addon only speeds up string
+// decoding, which matters little here.
 import type * as msgpackr from 'msgpackr';
 import * as plain from 'msgpackr/pack';
 
-// as: the part has the whole's types, which it names in a way that ES modules cannot follow.
+// Safe because this entry point has the main package's types, but declares them in a way that ESM
+// resolution cannot follow.
 const { Packr } = plain as unknown as Pick<typeof msgpackr, 'Packr'>;
 
 export const packr = new Packr({ useRecords: false, moreTypes: false, int64AsType: 'bigint' });

@@ -1,4 +1,4 @@
-// Opens a replica: reads the log, finds the tables that belong to it, and starts the Raft core from both.
+// Opens a Replica: replays the WAL, opens the matching backend and starts the Raft core from both.
 import { StateMachine } from '../state/state-machine.js';
 import { readApplied } from '../state/state.js';
 import { counterBytes } from '../backend/counter.js';
@@ -16,7 +16,7 @@ import { stayAlone } from './force-new-cluster.js';
 
 const foundingMark = { index: 1, term: 1 } as const;
 
-/** Errors: LogCorruption, TablesDamaged, an Error that says what is missing, or what the disk says. */
+/** @throws if the WAL or the backend is corrupt or incomplete, or on an I/O error. */
 export async function openReplica(
   parts: ReplicaParts,
   options: ReplicaOptions,
@@ -47,10 +47,13 @@ const markOf = (start: ReplicaStart): SnapshotMark =>
     ? { ...foundingMark, membership: { voters: start.voters, learners: [] } }
     : { index: 0, term: 0, membership: { voters: [], learners: [] } };
 
-/** The first start: rows first, then the log, which says from then on that the member exists. */
+/**
+ * Initializes a new member. The backend is written first, because the existence of the WAL marks
+ * the member as initialized.
+ */
 async function begin(log: RaftLog, tables: Tables, start: ReplicaStart): Promise<void> {
   const { index, term, membership } = log.snapshot();
-  // Rows that are there were restored from a backup.
+  // If the backend already has data, it was restored from a backup.
   if (start.type === 'found' && readApplied(tables).index === 0) {
     await tables.commit([
       ...start.rows,
@@ -73,11 +76,12 @@ function startRaft(
   const raft = new Raft(
     {
       id: log.identity.memberId,
-      // What is in the tables was committed, though the log need not say so. The core gives it out at once, and with it
-      // the membership changes in it: nobody may act on an older membership than his tables show.
+      // Everything in the backend was committed, even if the WAL's HardState lags. The core emits
+      // those entries immediately, so this member never acts on a membership that is older than its
+      // backend's.
       hardState: { ...log.hardState, commit: Math.max(log.hardState.commit, appliedIndex) },
       membership,
-      // From the mark on, so that membership changes are seen again; the applier skips data it has.
+      // Replay from the snapshot mark to rebuild the membership. The applier skips applied data.
       applied: index,
       electionTicks: Math.max(2, Math.round(electionMs / heartbeatMs)),
       heartbeatTicks: 1,
@@ -90,14 +94,18 @@ function startRaft(
   return raft;
 }
 
-/** What a crash cannot leave behind: then files are missing. */
+/**
+ * Checks that the backend and the WAL match. A mismatch cannot come from a crash, only from missing
+ * files.
+ */
 function checkTogether(applied: number, log: RaftLog): void {
   if (applied > log.lastIndex) {
     throw new Error(
       `the tables hold entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing`,
     );
   }
-  // A sole founder can begin with its log alone; where several are, their tables alone say who and where.
+  // A single-member cluster can start from its WAL alone. With several members, only the backend
+  // holds their names and URLs.
   const { index, membership } = log.snapshot();
   if (applied < index && (index > 1 || membership.voters.length > 1)) {
     throw new Error(

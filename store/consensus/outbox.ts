@@ -1,5 +1,5 @@
-// Outbox: what leaves this member. A snapshot message of the core becomes a stream of the tables' rows, as they are on disk
-// now, which is at or after the point the core asked for.
+// Sends Raft messages to peers. For a snapshot message, it streams the backend as it is on disk
+// now, which is at or after the index that the Raft core requested.
 import type { StateMachine } from '../state/state-machine.js';
 import { readApplied } from '../state/state.js';
 import type { MemberId, Message } from './raft/message.js';
@@ -22,7 +22,7 @@ export interface OutboxParts {
   readonly fatal: (error: unknown) => void;
 }
 
-/** After its snapshot a member gets the entries behind it; the log keeps them this long for it. */
+/** After a snapshot is sent, the entries that follow it are retained this long for the follower. */
 const catchUpMs = 10_000;
 
 export class Outbox {

@@ -1,17 +1,23 @@
-// What one member asks another outside of Raft, nearly always the leader: plain data, carried whole by the transport.
-// A refusal travels as its StoreError code, so the asker throws what the asked one threw.
+// Requests between members outside of Raft, nearly always to the leader. An error is sent as its
+// StoreError code, so the sender throws the same error as the handler.
 import type { MemberInfo } from '../member-api.js';
 
 export type PeerRequest =
-  /** Answer: 'lease' with the seconds granted anew. Error: 'lease-not-found'. */
+  /** Replies with 'lease' and the renewed TTL, or fails with 'lease-not-found'. */
   | { readonly type: 'lease-renew'; readonly id: bigint }
-  /** Answer: 'lease', or 'none'. */
+  /** Replies with 'lease', or 'none' if the lease does not exist. */
   | { readonly type: 'lease-time-to-live'; readonly id: bigint; readonly withKeys: boolean }
-  /** Answer: 'lease-ids', the least time left first. */
+  /** Replies with 'lease-ids', ordered by expiry. */
   | { readonly type: 'lease-ids' }
-  /** Answer: 'members'. The only question a process without an identity may ask (askUrl): how a joiner finds its id. */
+  /**
+   * Replies with 'members'. This is the only request allowed without a member ID: a joining member
+   * uses it to discover its own.
+   */
   | { readonly type: 'members' }
-  /** Membership changes, checked and put through the log by the leader. Answer: 'members', all after the change. */
+  /**
+   * Membership changes, which the leader validates and proposes. The reply is 'members', with the
+   * resulting list.
+   */
   | {
       readonly type: 'member-add';
       readonly peerUrls: readonly string[];
@@ -34,6 +40,6 @@ export type PeerReply =
       readonly type: 'members';
       readonly clusterId: bigint;
       readonly members: readonly MemberInfo[];
-      /** After 'member-add': the new one. */
+      /** The ID of the new member, in a reply to 'member-add'. */
       readonly added?: bigint;
     };

@@ -1,8 +1,11 @@
-// Proposals: commands on their way into the log. What arrives while the disk is busy shares the next
-// entry (group commit); each caller waits for the result of the apply, never only for the commit.
-// A command stays in the queue until a leader is known. Once its batch may be in somebody's log it is sent again only when it
-// is certain that it is lost: a batch is taken in one term or not at all, and terms only grow along the log, so whoever has
-// applied an entry of a later term and not met the batch never will. Else its caller hears after the deadline that nobody knows.
+// Batches commands into log entries and tracks them until they are applied. Commands that arrive
+// during a WAL write share the next entry (group commit). Callers wait for the apply result, not
+// only for the commit.
+//
+// A command stays queued until a leader is known. Once its batch may be in a log, it is resent only
+// if it is provably lost. A batch is accepted in one specific term or not at all, and terms never
+// decrease along the log, so a batch that has not appeared before an entry of a later term never
+// will. Otherwise, the caller gets a timeout and the outcome is unknown.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import { doneFor } from '../kv.js';
@@ -13,15 +16,15 @@ import { decodeBatchId, decodeCommands, encodeBatch, encodeCommand } from './com
 import type { ForwardOutcome } from './transport.js';
 
 export interface ProposalLimits {
-  /** One request, encoded (etcd --max-request-bytes). */
+  /** The maximum size of an encoded request (etcd's --max-request-bytes). */
   readonly requestBytesMax: number;
   readonly batchBytesMax: number;
   readonly batchCommandsMax: number;
-  /** Requests waiting for their apply; the next one is refused with 'too-many-requests'. */
+  /** Limits the requests waiting to be applied. Further ones fail with 'too-many-requests'. */
   readonly pendingMax: number;
-  /** As pendingMax, for the bytes of all that wait. One request is always taken. */
+  /** Limits the total size of pending requests. A single request is always accepted. */
   readonly pendingBytesMax: number;
-  /** Batches on their way to the leader at once; the rest waits and so makes bigger ones. */
+  /** Limits the batches in flight to the leader. Other commands wait and form larger batches. */
   readonly forwardsMax: number;
   readonly timeoutMs: number;
 }
@@ -30,9 +33,9 @@ interface Waiter {
   readonly command: Command;
   readonly bytes: Uint8Array;
   readonly deadlineMs: number;
-  /** To be proposed by this member as the leader of that term, or not at all. */
+  /** If set, the command may only be proposed by this member as the leader of that term. */
   readonly term: number | undefined;
-  /** For the trace: on whose behalf. */
+  /** The request ID, for tracing. */
   readonly request: string | undefined;
   readonly resolve: (result: CommandResult) => void;
   readonly reject: (error: StoreError) => void;
@@ -41,21 +44,24 @@ interface Waiter {
 interface Batch {
   readonly waiters: readonly Waiter[];
   readonly deadlineMs: number;
-  /** Of #leaderships when it was handed over. */
+  /** The value of #leaderEpoch when the batch was submitted. */
   readonly leadership: number;
-  /** Of its entry, if there is one; Infinity: nobody knows. */
+  /** The only term in which the batch can appear in the log, or Infinity if that is unknown. */
   readonly term: number;
 }
 
-/** Those of one batch time out together: who has waited long for a leader shares none with who has just come. */
+/** A batch times out as a whole, so its commands' deadlines may differ by at most this much. */
 const waitSpreadMaxMs = 500;
 
-/** A 'reset' brings all that a store begins with. */
+/** A 'reset' command carries the store's entire initial contents. */
 const resetBytesMax = 32 << 20;
 const noBytes = new Uint8Array(0);
 
 interface ProposalParts {
-  /** By others, or by this member when it starts again. Else a command of any size is handed on as it is. */
+  /**
+   * True if peers or a restart will read the log. Otherwise a 'reset' command is passed to the
+   * state machine without being encoded, and has no size limit.
+   */
   readonly isLogRead?: boolean;
   readonly obstacles?: Obstacles | undefined;
 }
@@ -74,7 +80,7 @@ export class Proposals {
   #pendingBytes = 0;
   #forwards = 0;
   #reachedTerm = 0;
-  /** Counts the changes of leader this member has seen. */
+  /** Counts the leader changes that this member has seen. */
   #leaderships = 0;
   #closed: StoreError | undefined;
 
@@ -98,8 +104,9 @@ export class Proposals {
   }
 
   /**
-   * Errors: 'request-too-large', 'too-many-requests', 'stopped', 'timeout' and 'timeout-leader-lost' (it may still be
-   * applied), 'not-leader' (only with `term`: see Waiter).
+   * Queues a command and resolves with its apply result.
+   * @throws StoreError 'request-too-large', 'too-many-requests' or 'stopped'; 'not-leader', only if
+   * `term` is set; 'timeout' or 'timeout-leader-lost', after which it may still be applied.
    */
   add(command: Command, term?: number): Promise<CommandResult> {
     if (this.#closed) return Promise.reject(this.#closed);
@@ -117,7 +124,7 @@ export class Proposals {
     }
     this.#pending++;
     this.#pendingBytes += bytes.length;
-    // Its entry says nothing without the one who waits for it.
+    // An unencoded command exists only in its waiter, so the waiter must never time out.
     const deadlineMs = isHandedOn ? Infinity : this.#clock.monotonic() + this.#limits.timeoutMs;
     const request = command.type === 'txn' ? command.txn[doneFor] : undefined;
     if (request !== undefined) {
@@ -128,7 +135,7 @@ export class Proposals {
     });
   }
 
-  /** This member leads: hands the queue to `propose`, in entries of bounded size. What is 'not-leader' stays. */
+  /** On the leader, passes the queue to `propose` in batches. They stay queued on 'not-leader'. */
   drain(
     term: number,
     propose: (payload: Uint8Array) => 'accepted' | 'not-leader' | 'backlog-full',
@@ -143,8 +150,8 @@ export class Proposals {
   }
 
   /**
-   * Another member leads. `forward` may take its time; `wake` is called when there is reason to drain again.
-   * @param term in which the leader takes what it is given, or not at all; Infinity: in any
+   * On a follower, forwards the queue to the leader. Calls `wake` when more can be forwarded.
+   * @param term the only term in which the leader accepts the batches, or Infinity for any term.
    */
   drainTo(
     term: number,
@@ -158,7 +165,7 @@ export class Proposals {
       this.#track(sequence, waiters, term);
       const leadership = this.#leaderships;
       const finish = (outcome: ForwardOutcome | undefined): void => {
-        // The next leader's start from nothing: a dead one may hold on to its own for long.
+        // The count is reset on a leader change, because calls to a dead leader can hang.
         if (leadership === this.#leaderships) this.#forwards--;
         if (outcome !== undefined) this.#forwarded(sequence, outcome);
         if (this.#queue.length > 0 && outcome === 'accepted') wake();
@@ -175,7 +182,10 @@ export class Proposals {
     this.#forwards = 0;
   }
 
-  /** An entry of `term` was applied: what went out in an earlier term and was not met is lost, and goes to the next leader. */
+  /**
+   * Called after an entry of `term` is applied. Batches submitted in an earlier term that have not
+   * appeared are lost, so they are queued again for the new leader.
+   */
   reachedTerm(term: number): void {
     if (term <= this.#reachedTerm) return;
     this.#reachedTerm = term;
@@ -188,13 +198,16 @@ export class Proposals {
     if (lost.length > 0) this.#queue = [...lost, ...this.#queue];
   }
 
-  /** A snapshot took the place of entries: what is under way may have been among them. */
+  /**
+   * Called when a snapshot replaced entries. They may have included pending batches, which
+   * therefore must not be resent.
+   */
   skipped(): void {
     for (const [sequence, batch] of this.#proposed)
       this.#proposed.set(sequence, { ...batch, term: Infinity });
   }
 
-  /** Time passed: rejects what waited too long. */
+  /** Rejects the commands whose deadline has passed. */
   tick(): void {
     const nowMs = this.#clock.monotonic();
     if (this.#queue.some(({ deadlineMs }) => deadlineMs <= nowMs)) {
@@ -209,19 +222,19 @@ export class Proposals {
     }
   }
 
-  /** The commands of an entry: our own objects when we proposed it, else decoded. */
+  /** Returns an entry's commands, reusing the original objects if this process proposed it. */
   commandsOf(data: Uint8Array): readonly Command[] {
     const batch = this.#own(data);
     return batch ? batch.waiters.map((waiter) => waiter.command) : decodeCommands(data);
   }
 
-  /** Of an entry, for the trace. */
+  /** Returns the request IDs of an entry that this process proposed, for tracing. */
   requestsOf(data: Uint8Array): readonly string[] {
     const requests = this.#own(data)?.waiters.map(({ request }) => request) ?? [];
     return requests.filter((request) => request !== undefined);
   }
 
-  /** The entry was applied. */
+  /** Resolves or rejects the waiters of an applied entry. */
   settle(data: Uint8Array, results: readonly CommandResult[]): void {
     const batch = this.#own(data);
     if (!batch) return;
@@ -257,7 +270,7 @@ export class Proposals {
     return id.nonce === this.#nonce ? this.#proposed.get(id.sequence) : undefined;
   }
 
-  /** Calls `take` with one batch after the other until it gives false; that batch stays in the queue. */
+  /** Calls `submit` with successive batches until it returns false. That batch stays queued. */
   #handOver(
     take: (batch: {
       readonly sequence: number;
@@ -301,13 +314,13 @@ export class Proposals {
     this.#proposed.set(sequence, { waiters, deadlineMs, leadership: this.#leaderships, term });
   }
 
-  /** 'accepted' waits for the apply, as does a batch of which nothing was heard. */
+  /** Handles the leader's response. An accepted batch, like one with no response, stays pending. */
   #forwarded(sequence: number, outcome: ForwardOutcome): void {
     const batch = this.#proposed.get(sequence);
     if (!batch || outcome === 'accepted') return;
     this.#proposed.delete(sequence);
     if (outcome === 'backlog-full') this.#reject(batch.waiters, 'too-many-requests');
-    // In nobody's log: first in line for the next leader.
+    // The batch is not in any log, so put it at the front of the queue for the next leader.
     else this.#queue = [...batch.waiters, ...this.#queue];
   }
 

@@ -1,4 +1,4 @@
-// What a replica is made of, put together.
+// Creates and wires together the components of a Replica.
 import type { StateMachine } from '../state/state-machine.js';
 import { Applier } from './applier.js';
 import { ConfChanges } from './conf-changes.js';
@@ -15,7 +15,7 @@ import { Reads } from './linearizable-reads.js';
 import { SnapshotReceiver } from './snapshot/receiver.js';
 import { noTransport } from './transport.js';
 
-/** What is there once log and tables are read. */
+/** The state after the WAL and the backend have been loaded. */
 export interface OpenedState {
   readonly log: RaftLog;
   readonly machine: StateMachine;
@@ -34,7 +34,7 @@ export interface Insides extends OpenedState {
   readonly marks: EntryMarks;
 }
 
-/** What the insides call once the replica runs. */
+/** Callbacks into the running Replica. */
 export interface Surroundings {
   readonly driver: () => {
     applied(): void;
@@ -42,7 +42,7 @@ export interface Surroundings {
     tell(act: (raft: Raft) => void): void;
     wake(): void;
   };
-  /** The list of members may have changed. */
+  /** Called when the member list may have changed. */
   readonly onMembers: () => void;
 }
 

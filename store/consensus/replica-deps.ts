@@ -1,5 +1,4 @@
-// ReplicaParts: everything a replica takes from outside (time, chance, disk, network), its options and how it starts.
-// open-replica.ts puts them together.
+// The dependencies (clock, randomness, disk, network), options and start mode of a Replica.
 import type { Clock } from '../../runtime/clock.js';
 import type { StateMachineOptions } from '../state/state-machine.js';
 import type { MemberId } from './raft/message.js';
@@ -14,22 +13,25 @@ import type { Obstacles } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 
 export interface ReplicaParts {
-  /** Of the write-ahead log. Undefined: in memory, nothing survives. */
+  /** The disk that holds the WAL. If undefined, the log is kept only in memory. */
   readonly disk: LogDisk | undefined;
   readonly tables: TablesHome;
   readonly transport: Transport;
   readonly clock: Clock;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
-  /** Runs a task after the current turn of the event loop (setImmediate). */
+  /** Runs a task after the current event-loop iteration, like setImmediate. */
   readonly defer: (task: () => void) => void;
-  /** The disk failed or an invariant broke. Nothing is acknowledged any more; the process must end. */
+  /** Called on a disk failure or an invariant violation. The process must then exit. */
   readonly fatal: (error: unknown) => void;
   readonly trace?: Tracer;
   readonly obstacles?: Obstacles;
 }
 
-/** Answers other members' questions. Throws StoreError. `from` is undefined for a process without an identity. */
+/**
+ * Handles a request from a peer. `from` is undefined if the sender has no member ID yet.
+ * @throws StoreError, which is passed back to the sender.
+ */
 export type AnswerPeer = (request: PeerRequest, from: MemberId | undefined) => Promise<PeerReply>;
 
 export interface ReplicaOptions {
@@ -44,14 +46,14 @@ export interface ReplicaOptions {
   readonly staysAlone?: boolean;
 }
 
-/** How a member without a log starts. One that has a log goes on as what the log says, whatever is given here. */
+/** How a member without a WAL starts. It is ignored if a WAL exists. */
 export type ReplicaStart =
-  /** First member of a new cluster: every one of them is given the same voters and rows (of the members table, …). */
+  /** Bootstraps a new cluster. Every initial member gets the same voters and bucket entries. */
   | {
       readonly type: 'found';
       readonly identity: LogIdentity;
       readonly voters: readonly MemberId[];
       readonly rows: readonly TableWrite[];
     }
-  /** Was added to a running cluster: knows nobody until the leader's snapshot arrives. */
+  /** Joins a running cluster. The membership is unknown until the leader's snapshot arrives. */
   | { readonly type: 'join'; readonly identity: LogIdentity };

@@ -1,8 +1,6 @@
-// Replica: one member's share of the cluster: log, tables, state machine, Raft and the transport, joined. This is the whole
-// surface of consensus/ for those who run a member (store/member) and for the simulation; every source of time, chance, disk
-// and network comes in through ReplicaParts (replica-deps.ts). How it is opened: open-replica.ts. Inside: driver.ts (the loop),
-// leadership.ts, proposals.ts, linearizable-reads.ts, outbox.ts, and snapshot/receiver.ts, which says how a crash during a snapshot is
-// survived.
+// One member's replicated state machine: the WAL, backend, Raft core and transport combined. It is
+// the whole API of this directory for store/member and the simulation. Clock, randomness, disk and
+// network are injected through ReplicaDeps. Create one with openReplica().
 import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
 import type { Command, CommandResult } from '../state/command.js';
@@ -21,9 +19,14 @@ import type { ForwardOutcome, TransportHandlers } from './transport.js';
 
 export class Replica {
   readonly identity: LogIdentity;
-  /** For reading and watching; writes go through propose. Ask for its leases, members, auth and access each time. */
+  /**
+   * Used for reads and watches; writes go through propose(). Do not cache its `leases`, `members`,
+   * `auth` or `access`, because installing a snapshot replaces them.
+   */
   readonly machine: StateMachine;
-  /** Resolves when this member was removed from its cluster and leads it no longer: the process is to stop then. */
+  /**
+   * Resolves when this member has been removed and is not the leader. The process should then stop.
+   */
   readonly removed: Promise<void>;
   readonly #parts: ReplicaParts;
   readonly #options: ReplicaOptions;
@@ -33,7 +36,7 @@ export class Replica {
   #told: readonly MemberInfo[] = [];
   #noteRemoved: () => void = () => undefined;
   #endHaste: () => void = () => undefined;
-  /** In this life. */
+  /** True if this member has been in the membership at any time since the process started. */
   #wasMember = false;
   #stopped: Promise<void> | undefined;
 
@@ -56,8 +59,8 @@ export class Replica {
   }
 
   /**
-   * Rejects when the transport cannot listen, and with 'stopped' when it is stopped meanwhile.
-   * @param answer what this member says to the others' questions
+   * Rejects if the transport cannot listen, or with 'stopped' if the replica is stopped meanwhile.
+   * @param handleRequest handles requests from peers.
    */
   async start(answer: AnswerPeer): Promise<void> {
     const { transport, clock } = this.#parts;
@@ -82,7 +85,7 @@ export class Replica {
     });
   }
 
-  /** Resolves when a leader is known and everything it had committed by now is applied here. */
+  /** Resolves when a leader is known and everything that it had committed is applied locally. */
   async whenReady(): Promise<void> {
     for (;;) {
       try {
@@ -102,7 +105,10 @@ export class Replica {
     return this.#inside.leadership.isLeader;
   }
 
-  /** Leads, and has applied the first entry of its term: the time to start what only a leader does. */
+  /**
+   * True once this member is the leader and has applied the first entry of its term. Leader-only
+   * tasks can start then.
+   */
   get isLeading(): boolean {
     return this.#inside.leadership.isLeading;
   }
@@ -111,7 +117,7 @@ export class Replica {
     return this.#inside.leadership.hasLeader;
   }
 
-  /** 0n = none known. */
+  /** 0n if no leader is known. */
   get leader(): MemberId {
     return this.#inside.raft.leader;
   }
@@ -128,7 +134,9 @@ export class Replica {
     return this.#inside.raft.lastIndex;
   }
 
-  /** Since the leader was heard, and when this member asks for votes; in steps of a heartbeat. */
+  /**
+   * The time since the last message from the leader, and the election timeout, in whole heartbeats.
+   */
   get patience(): { readonly heardMs: number; readonly timeoutMs: number } {
     const { elapsedTicks, timeoutTicks } = this.#inside.raft.patience;
     const { heartbeatMs } = this.#options;
@@ -139,12 +147,12 @@ export class Replica {
     return this.#inside.applier.appliedIndex;
   }
 
-  /** First entry the log still has; what a member lacks before it comes as a snapshot. */
+  /** The first index in the log. A follower that needs earlier entries gets a snapshot. */
   get logFirstIndex(): number {
     return this.#inside.log.firstIndex;
   }
 
-  /** As far as this member has applied changes of it. Empty: it has joined, and heard nothing yet. */
+  /** The applied membership. It is empty on a joining member until the first snapshot arrives. */
   get membership(): Membership {
     return this.#inside.raft.membership;
   }
@@ -153,20 +161,26 @@ export class Replica {
     return this.membership.learners.includes(this.identity.memberId);
   }
 
-  /** How far the others are; empty unless leader. */
+  /**
+   * Returns the followers' replication progress, or an empty list unless this member is the leader.
+   */
   progress(): readonly MemberProgress[] {
     return this.#inside.raft.progress();
   }
 
-  /** Called at every change of role, leader, term or isLeading; returns how to stop listening. */
+  /**
+   * Calls `listener` when the role, leader, term or `isLeading` changes. Returns a function that
+   * unsubscribes.
+   */
   onStateChange(listener: () => void): () => void {
     return this.#inside.leadership.onChange(listener);
   }
 
   /**
-   * Resolves with the result of the apply, whoever leads. Errors: 'request-too-large', 'too-many-requests', 'stopped';
-   * 'timeout', 'timeout-leader-lost': it may still be applied.
-   * @param term to be proposed by this member as the leader of that term, or not at all ('not-leader')
+   * Proposes a command, forwarding it to the leader if needed, and resolves with its apply result.
+   * @param term if set, fails with 'not-leader' unless this member is the leader of that term.
+   * @throws StoreError 'request-too-large', 'too-many-requests' or 'stopped'; 'timeout' or
+   * 'timeout-leader-lost', after which the command may still be applied.
    */
   propose(command: Command, term?: number): Promise<CommandResult> {
     const result = this.#inside.proposals.add(command, term);
@@ -175,16 +189,16 @@ export class Replica {
   }
 
   /**
-   * Resolves when the local state holds every write acknowledged before the call (ReadIndex). Errors: 'leader-changed',
-   * 'timeout', 'too-many-requests', 'stopped'.
+   * Resolves when the local state includes every write acknowledged before the call (ReadIndex).
+   * @throws StoreError 'leader-changed', 'timeout', 'too-many-requests' or 'stopped'.
    */
   confirmRead(): Promise<void> {
     return this.canReadAtOnce ? Promise.resolve() : this.confirmReadByQuorum();
   }
 
   /**
-   * A sole voter needs no heartbeat round: nobody else can have acknowledged a write, and our own acknowledgements come
-   * after the apply, so the applied state holds them all.
+   * A single voter needs no heartbeat round. No other member can acknowledge a write, and this one
+   * does so only after applying it.
    */
   get canReadAtOnce(): boolean {
     const { voters } = this.membership;
@@ -192,7 +206,7 @@ export class Replica {
     return isAlone && this.isLeading && !this.#inside.reads.isClosed;
   }
 
-  /** As confirmRead; on a leader it also proves that no other member led at some time after the call. */
+  /** Like confirmRead. On the leader, it also proves leadership at some point after the call. */
   confirmReadByQuorum(): Promise<void> {
     const confirmed = this.#inside.reads.add(this.#parts.clock.monotonic());
     this.#driver.wake();
@@ -200,8 +214,9 @@ export class Replica {
   }
 
   /**
-   * Leader only, one at a time; resolves with the membership after it, when it is applied. Errors: 'not-leader',
-   * 'leader-changed' (not done), 'too-many-requests' (not done: another change was under way), 'timeout' (may be done yet).
+   * Proposes a membership change on the leader, and resolves with the new membership once applied.
+   * @throws StoreError 'not-leader', 'leader-changed' or 'too-many-requests' (another change is
+   * pending) if the change was not made; 'timeout' if it may still be applied.
    */
   proposeConfChange(change: ConfChange): Promise<Membership> {
     const result = this.#inside.confChanges.add(change, this.#parts.clock.monotonic());
@@ -209,7 +224,10 @@ export class Replica {
     return result;
   }
 
-  /** Resolves when `target` leads. Errors: 'not-leader', 'bad-transferee' (no voter), 'timeout'. */
+  /**
+   * Resolves when `target` is the leader.
+   * @throws StoreError 'not-leader', 'bad-transferee' (not a voter) or 'timeout'.
+   */
   transferLeader(target: MemberId): Promise<void> {
     if (!this.isLeader) return Promise.reject(new StoreError('not-leader'));
     if (target === this.identity.memberId) return Promise.resolve();
@@ -221,12 +239,15 @@ export class Replica {
     return this.#inside.leadership.until(() => this.leader === target, this.#timeoutMs);
   }
 
-  /** Who is there, as the others say: a member that has joined must be able to answer them before its first snapshot. */
+  /**
+   * Sets the members learned from a peer, so that a joining member can respond to them before its
+   * first snapshot.
+   */
   introduce(members: readonly MemberInfo[]): void {
     this.#told = members;
   }
 
-  /** Tells the transport who is there now. */
+  /** Passes the current member list to the transport. */
   refreshPeers(): void {
     const { members } = this.machine;
     const known = members.list();
@@ -241,13 +262,13 @@ export class Replica {
     this.#checkRemoved();
   }
 
-  /** Hands leadership over when another healthy voter is there, and stops. */
+  /** Transfers leadership if another healthy voter exists, then stops. */
   async stop(): Promise<void> {
     if (!this.#stopped) await this.#handOver();
     await this.halt();
   }
 
-  /** Stops without handing over. Waiting calls end with 'stopped'. */
+  /** Stops without transferring leadership. Pending calls fail with 'stopped'. */
   halt(): Promise<void> {
     this.#stopped ??= this.#halt();
     return this.#stopped;
@@ -264,7 +285,9 @@ export class Replica {
     }
   }
 
-  /** To the voter that has most of the log. In vain is no harm: the others elect one. */
+  /**
+   * Transfers leadership to the most up-to-date voter. If that fails, the others hold an election.
+   */
   async #handOver(): Promise<void> {
     const { voters } = this.membership;
     const healthy = this.progress()
@@ -286,9 +309,9 @@ export class Replica {
     const { voters, learners } = this.membership;
     const isMember = [...voters, ...learners].includes(own);
     if (isMember) this.#wasMember = true;
-    // Not being in it is no proof: a member that joins may be sent a snapshot from before it was added.
+    // Absence alone does not prove removal: a joining member's snapshot can predate its addition.
     const isOut = this.machine.members.removed.includes(own) || (this.#wasMember && !isMember);
-    // A removed leader leads on until a voter takes over (consensus/raft/leader.ts).
+    // A removed leader keeps leading until a voter takes over. See raft/leader.ts.
     if (isOut && !this.isLeader) this.#noteRemoved();
   }
 
@@ -298,7 +321,7 @@ export class Replica {
       messages: (messages) => {
         for (const message of messages) marks.heard(message);
         this.#driver.tell((raft) => {
-          // A snapshot comes with its data, through the receiver.
+          // Snapshot messages arrive with their data through the SnapshotReceiver.
           for (const message of messages) if (message.type !== 'snapshot') raft.step(message);
         });
       },
@@ -313,7 +336,7 @@ export class Replica {
       removed: () => {
         this.#noteRemoved();
       },
-      // Founders begin at index 1. Whoever has told its name has heard a leader before, and has more than that.
+      // Initial members start at index 1. One that has published its name has a longer log.
       isEmpty: () => this.lastIndex <= 1,
       lostData: () => {
         this.#driver.fail(dataLost(this.identity.memberId));
@@ -321,7 +344,10 @@ export class Replica {
     };
   }
 
-  /** Another member's batch, to be taken in `term` or not at all: later its sender may have given it to somebody else. */
+  /**
+   * Proposes a batch that a follower forwarded. It is accepted only in `term`, because the follower
+   * may resend it to the leader of a later term.
+   */
   takeForwarded(payload: Uint8Array, term: number | undefined): ForwardOutcome {
     let outcome: ForwardOutcome = 'not-leader';
     this.#driver.tell((raft) => {

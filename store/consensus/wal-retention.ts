@@ -1,6 +1,6 @@
-// LogKeeper: decides how much of the write-ahead log stays. It is needed beyond what the tables hold durably; a tail behind
-// that stays for members that lag, and more of it, within a limit, for one that is being sent a snapshot: it will need
-// everything from there on.
+// Decides when to compact the Raft log. Entries that are not yet durable in the backend are always
+// retained, as is a tail of older entries for slow followers. While a snapshot is being sent, the
+// entries after it are also retained, up to a limit, because the follower needs them next.
 import type { StateMachine } from '../state/state-machine.js';
 import type { RaftLog } from './wal/wal.js';
 import type { Applier } from './applier.js';
@@ -21,7 +21,7 @@ export class LogKeeper {
     this.#limits = limits;
   }
 
-  /** A member will need what comes after `index`, until the function given back is called. */
+  /** Retains the entries after `index` until the returned function is called. */
   hold(index: number): () => void {
     const hold = { index };
     this.#holds.add(hold);
@@ -31,10 +31,10 @@ export class LogKeeper {
   }
 
   compact(): void {
-    // Behind what was given out for applying, also when the tables hold more from an earlier life.
+    // After a restart, the backend can be ahead of the entries that the applier has replayed.
     const durableIndex = Math.min(this.#machine.durableIndex, this.#applier.seenIndex);
     const { trailingEntries, trailingBytes, compactEveryEntries, heldBytesMax } = this.#limits;
-    // Entries are as big as their batch: many small ones and few big ones both come due.
+    // Entries vary in size with their batch, so both count and bytes can trigger compaction.
     const isDue =
       durableIndex >= this.#lookedAt + compactEveryEntries ||
       (durableIndex > this.#lookedAt && this.#log.entriesBytes > 1.5 * trailingBytes);

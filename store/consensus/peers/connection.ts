@@ -1,6 +1,6 @@
-// Connection: one HTTP/2 connection to a peer, and gRPC calls on it. It is open, or over for good: who has accepted it and
-// says nothing is given up like one who hangs up, so that whoever keeps the link dials anew. node:http2 is used as it is,
-// since grpc-js waits for a handshake for ever.
+// One HTTP/2 connection to a peer, and gRPC calls on it. It never reconnects. If the peer accepts
+// the connection but does not respond, the connection is closed so that its owner dials again. It
+// uses node:http2 directly, because grpc-js has no handshake timeout.
 import { Buffer } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
@@ -15,13 +15,13 @@ import type { Clock } from '../../../runtime/clock.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
 import { clientTlsOptions, serverNameOf } from '../../../runtime/net/tls-options.js';
 
-/** PEM. */
+/** Certificates and keys are PEM-encoded. */
 export interface PeerTls extends TlsRules {
   readonly cert: Buffer;
   readonly key: Buffer;
-  /** Whom to trust; absent: the system's roots. */
+  /** The CA bundle that verifies peers. Defaults to the system's roots. */
   readonly ca?: Buffer;
-  /** etcd's --peer-auto-tls: certificates made by each for itself encrypt, and prove nothing. */
+  /** Skips verification for etcd's --peer-auto-tls, whose self-signed certificates only encrypt. */
   readonly trustsAnyone?: boolean;
 }
 
@@ -29,17 +29,17 @@ export interface ConnectionParts {
   readonly url: string;
   readonly tls: PeerTls | undefined;
   readonly clock: Clock;
-  /** Twice in this time the other side has to say something, or to answer the first time. */
+  /** The time allowed for the handshake. An open connection may be silent for twice as long. */
   readonly patienceMs: number;
 }
 
-/** gRPC's status of a call that failed; 14 (unavailable) when the connection broke. */
+/** A failed gRPC call. The status is 14 (UNAVAILABLE) if the connection broke. */
 export class CallFailure extends Error {
   readonly status: number;
 
   constructor(status: number, details: string) {
     super(details);
-    this.name = 'CallFailure';
+    this.name = 'PeerCallError';
     this.status = status;
   }
 }
@@ -47,7 +47,10 @@ export class CallFailure extends Error {
 export const unavailable = 14;
 const deadlineExceeded = 4;
 
-/** Looks at the connection come twice in its patience; a process that was held up itself counts one look, not its time. */
+/**
+ * Liveness is measured in checks rather than elapsed time, so that a pause of this process counts
+ * as only one missed check.
+ */
 const looksPerPatience = 2;
 const looksUntilOpen = looksPerPatience;
 const looksOfSilence = 2 * looksPerPatience;
@@ -70,7 +73,7 @@ export class Connection {
       maxSessionMemory: sessionMemoryMb,
       createConnection: () => socketTo(url, tls),
     });
-    // What went wrong is told to the calls; a closed connection says it all.
+    // Errors are reported through the calls, which fail when the connection closes.
     this.#session.on('error', () => undefined);
     this.#session.once('remoteSettings', () => {
       this.#isOpen = true;
@@ -82,7 +85,10 @@ export class Connection {
     this.#lookLater();
   }
 
-  /** A call: the messages written to its stream (see frameOf), and the one answer. Rejects with CallFailure. */
+  /**
+   * Starts a client-streaming call. Write messages to `stream` with `encodeGrpcFrame`. The response
+   * rejects with PeerCallError.
+   */
   open(path: string, headers: Readonly<Record<string, string>>): OpenCall {
     const stream = this.#session.request(
       {
@@ -97,7 +103,7 @@ export class Connection {
     return { stream, answer: answerOn(stream) };
   }
 
-  /** One message, one answer. */
+  /** Makes a unary call. */
   async ask(
     path: string,
     headers: Readonly<Record<string, string>>,
@@ -109,7 +115,7 @@ export class Connection {
     let cancel: () => void = () => undefined;
     const late = new Promise<never>((_, reject) => {
       cancel = this.#parts.clock.after(timeoutMs, () => {
-        reject(new CallFailure(deadlineExceeded, 'no answer in time'));
+        reject(new CallFailure(deadlineExceeded, 'deadline exceeded'));
         cancelCall(stream);
       });
     });
@@ -120,7 +126,7 @@ export class Connection {
     }
   }
 
-  /** Whatever is under way. */
+  /** Closes the connection and aborts all calls in progress. */
   destroy(): void {
     soon(() => {
       this.#session.destroy();
@@ -156,7 +162,7 @@ function socketTo(url: string, tls: Partial<PeerTls> = {}): Socket {
     ALPNProtocols: ['h2'],
     ...clientTlsOptions(tls),
     rejectUnauthorized: trustsAnyone !== true,
-    // The other side must be who it says, and welcome by the same rules as those who come here.
+    // Verify the host name, and apply the same certificate rules as for incoming connections.
     checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
       const error = trustsAnyone === true ? undefined : checkIdentity(host, certificate);
       const why = error ? undefined : refusal?.(new X509Certificate(certificate.raw));
@@ -175,7 +181,7 @@ export interface OpenCall {
   readonly answer: Promise<Buffer>;
 }
 
-/** Node 20 loops for ever in a session that is ended while it hands out what it has read. */
+/** Node.js 20 loops forever if a session is closed while it is delivering data. */
 const soon = setImmediate;
 
 export function cancelCall(stream: ClientHttp2Stream): void {
@@ -184,7 +190,7 @@ export function cancelCall(stream: ClientHttp2Stream): void {
   });
 }
 
-/** A message as gRPC puts it on a stream: not compressed, its length, its bytes. */
+/** Adds gRPC's message prefix: a compression flag of 0 and the length. */
 export function frameOf(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(prefixBytes + message.length);
   frame[0] = 0;
@@ -200,13 +206,14 @@ function answerOn(stream: ClientHttp2Stream): Promise<Buffer> {
   const answer = new Promise<Buffer>((resolve, reject) => {
     const settle = (): void => {
       const status = told['grpc-status'];
-      // Either may come first. A stream that is refused stays open on this side.
+      // The status and the end of data arrive in either order. 'close' cannot be used, because a
+      // rejected stream stays open on this side.
       if (!isEnded || status === undefined) return;
       if (status === '0') resolve(Buffer.concat(chunks).subarray(prefixBytes));
       else reject(new CallFailure(Number(status), detailsOf(told['grpc-message'])));
     };
     stream.on('response', (headers) => {
-      // A refusal has its status here; else it comes in the trailers.
+      // A trailers-only response has its status in the headers.
       if (headers['grpc-status'] !== undefined) told = headers;
     });
     stream.on('trailers', (trailers: Readonly<Record<string, unknown>>) => {
@@ -223,12 +230,12 @@ function answerOn(stream: ClientHttp2Stream): Promise<Buffer> {
       reject(new CallFailure(unavailable, 'the connection broke'));
     });
   });
-  // Who only writes need not listen.
+  // Callers that only write do not have to await the response.
   answer.catch(() => undefined);
   return answer;
 }
 
-/** Percent-encoded, as gRPC sends it. */
+/** Decodes the percent-encoded `grpc-message` header. */
 function detailsOf(message: unknown): string {
   if (typeof message !== 'string') return '';
   try {

@@ -1,4 +1,5 @@
-// The listening side: hands what other members send to the transport's handlers, after a look at who they are.
+// The server side of the peer transport. It checks each caller's identity and passes its requests
+// to the transport's handlers.
 import {
   type Metadata,
   Server,
@@ -36,11 +37,11 @@ import { packr } from '../msgpack.js';
 export interface ListenerParts extends KnownMembers {
   readonly self: LogIdentity;
   readonly handlers: TransportHandlers;
-  /** A member has connected, and says where it is to be reached. */
+  /** Called when a member connects and advertises its peer URLs. */
   readonly called: (member: MemberId, urls: readonly string[]) => void;
 }
 
-/** Binds every URL, and has `server` serve who comes. Errors: those of listenTo. */
+/** Binds every URL and passes incoming connections to `server`. Rejects if a bind fails. */
 export function listen(
   server: Server,
   urls: readonly string[],
@@ -120,7 +121,7 @@ function receiveMessages(parts: ListenerParts, call: Incoming, done: Done): void
     done(asStatus(error));
     return;
   }
-  // Tells the other side that it is heard.
+  // The response headers tell the sender that the stream is established.
   call.sendMetadata(announcement());
   parts.called(from, urlsIn(call.metadata));
   let isOver = false;
@@ -135,8 +136,9 @@ function receiveMessages(parts: ListenerParts, call: Incoming, done: Done): void
     try {
       const { memberId } = parts.self;
       const messages = decodeMessages(frame);
-      // It was removed since the stream was opened and has not heard of it. (A leader that was removed goes on until
-      // somebody else leads: the others learn from it that the change is committed.)
+      // The sender was removed after it opened the stream and does not know yet. Only its vote
+      // requests are rejected: a removed leader keeps replicating until another member takes over,
+      // so that the others learn that the removal is committed.
       if (parts.isRemoved(from) && messages.some(isCampaign)) throw new Refusal(removal);
       parts.handlers.messages(
         messages.filter((message) => message.from === from && message.to === memberId),
@@ -159,9 +161,9 @@ const isCampaign = ({ type }: Message): boolean => type === 'pre-vote' || type =
 async function receiveSnapshot(parts: ListenerParts, call: Incoming): Promise<void> {
   checkMember(parts, call.metadata);
   call.on('cancelled', () => {
-    call.destroy(new Error('the sender gave up'));
+    call.destroy(new Error('the sender canceled the snapshot'));
   });
-  // as: the stream is of buffers.
+  // Safe because the service's deserializer returns Buffers.
   const frames = call[Symbol.asyncIterator]() as AsyncIterableIterator<Buffer, undefined>;
   const first = await frames.next();
   const [message] = first.done === true ? [] : decodeMessages(first.value);
@@ -177,7 +179,7 @@ function forwarded(parts: ListenerParts, call: ServerUnaryCall<Buffer, Buffer>):
 
 async function asked(parts: ListenerParts, call: ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> {
   const from = checkCaller(parts, call.metadata);
-  // as: a member of this version sends nothing else; what is not a question is refused by whoever answers.
+  // Safe because members send only PeerRequests, and the handler rejects anything else.
   const request = packr.unpack(call.request) as PeerRequest;
   if (from === undefined && request.type !== 'members') {
     throw new Refusal(refusal('only members of the cluster may ask this'));

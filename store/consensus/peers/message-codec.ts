@@ -1,5 +1,6 @@
-// Raft messages as bytes, little-endian; indexes and terms are doubles (safe integers), ids and read contexts u64. A frame
-// is any number of messages, one after the other. Decoded entries point into the frame.
+// The binary, little-endian encoding of Raft messages. Indexes and terms are float64 (safe
+// integers); member IDs and read contexts are uint64. A frame is a sequence of messages. Decoded
+// entries reference the frame's memory.
 import { Buffer } from 'node:buffer';
 import type { Entry, KnownCommit, MemberId, Message, SnapshotMark } from '../raft/message.js';
 
@@ -19,11 +20,11 @@ const types = [
   'transfer-leader',
 ] as const satisfies readonly Message['type'][];
 
-/** An upper bound for what is not entries. */
+/** An upper bound on the size of a message without its entries. */
 const headBytes = 96;
 const entryHeadBytes = 21;
 
-/** About what encoding takes: for queue limits and to cut frames. */
+/** Returns an upper bound on the encoded size, for queue limits and for splitting frames. */
 export function sizeOf(message: Message): number {
   if (message.type === 'snapshot') {
     const { voters, learners } = message.snapshot.membership;
@@ -95,7 +96,7 @@ function encodeMessage(writer: Writer, message: Message): void {
   }
 }
 
-/** Throws RangeError or Error on bytes that no member of this version sends. */
+/** Throws if the frame is malformed or contains an unknown message type. */
 export function decodeMessages(frame: Uint8Array): Message[] {
   const reader = new Reader(frame);
   const messages: Message[] = [];

@@ -1,6 +1,7 @@
-// PeerLink: the way to one other member: a connection, a stream of Raft messages on it, and calls beside it. What the
-// stream has no room for waits in a bounded queue and leaves in bigger frames, small messages first; what the queue has no
-// room for is lost, and the core is told. A connection that broke or fell silent is given up, and a new one dialled.
+// The outgoing link to one peer: a connection with a stream of Raft messages and other calls
+// alongside it. Under backpressure, messages wait in a bounded queue and are sent in larger frames,
+// small messages first. If the queue overflows, it is dropped and the peer is reported as
+// unreachable. A broken or silent connection is replaced.
 import type { Buffer } from 'node:buffer';
 import type { ClientHttp2Stream } from 'node:http2';
 import type { Clock } from '../../../runtime/clock.js';
@@ -24,11 +25,11 @@ export interface PeerLinkParts {
   readonly self: LogIdentity;
   readonly to: MemberId;
   readonly urls: readonly string[];
-  /** Of this member, for the other's answers. */
+  /** This member's peer URLs, which the peer needs in order to respond. */
   readonly ownUrls: readonly string[];
   readonly tls: PeerTls | undefined;
   readonly clock: Clock;
-  /** See ConnectionParts. */
+  /** See ConnectionOptions. */
   readonly patienceMs: number;
   readonly unreachable: () => void;
   readonly removed: () => void;
@@ -39,33 +40,34 @@ export interface PeerLinkParts {
 const queueBytesMax = 16 << 20;
 const redialAfterMs = 100;
 
-/** A connection and the stream of messages on it. */
+/** A connection and its Raft message stream. */
 interface Line {
   readonly connection: Connection;
   readonly stream: ClientHttp2Stream;
-  /** When the other side first answered. */
+  /** When the peer accepted the stream. */
   activeSinceMs: number | undefined;
-  /** What the other side understands (service.ts). */
+  /** The protocol version that the peer announced. See service.ts. */
   version: number;
   isBlocked: boolean;
 }
 
 export class PeerLink {
   readonly #parts: PeerLinkParts;
-  /** Of the URLs, the one in use. */
+  /** Selects the URL in use, modulo the number of URLs. */
   #urlAt = 0;
-  /** Undefined: between two tries. */
+  /** Undefined while waiting to redial. */
   #line: Line | undefined;
   #queue: Message[] = [];
   #queueBytes = 0;
   #cancelDial: () => void = () => undefined;
-  /** Calls without an answer yet. */
+  /** Calls that are waiting for a response. */
   readonly #calls = new Set<Promise<unknown>>();
   #isClosed = false;
 
   constructor(parts: PeerLinkParts) {
     this.#parts = parts;
-    // Before there is anything to say: who has just been elected must know for how long it has reached whom.
+    // Dial eagerly, because a newly elected leader needs to know how long each peer has been
+    // connected.
     this.#dial();
   }
 
@@ -94,7 +96,7 @@ export class PeerLink {
     }
   }
 
-  /** Of what the other side has announced; 0: nothing, or it is not connected. */
+  /** The peer's protocol version, or 0 if it announced none or is not connected. */
   get version(): number {
     return this.#line?.version ?? 0;
   }
@@ -126,8 +128,8 @@ export class PeerLink {
   }
 
   /**
-   * Says nothing more, and resolves when it has heard the answers to what was asked. A leader that is asked to be removed, or to have other
-   * URLs, is left because of that very question.
+   * Stops sending and closes the link once the pending calls have finished. A call that asks the
+   * leader to remove itself or change its URLs retires the very link that carries it.
    */
   async retire(): Promise<void> {
     this.#isClosed = true;
@@ -137,7 +139,7 @@ export class PeerLink {
     this.close();
   }
 
-  /** Waits for nobody. */
+  /** Closes the link without waiting for pending calls. */
   close(): void {
     this.#isClosed = true;
     this.#cancelDial();
@@ -160,7 +162,8 @@ export class PeerLink {
       isBlocked: false,
     };
     this.#line = line;
-    // The other side answers at once with its headers: only then does anything arrive. A refusal has its status in them.
+    // The peer sends its headers as soon as it accepts the stream. A rejection has a status in
+    // them.
     stream.on('response', (headers) => {
       if (headers['grpc-status'] !== undefined) return;
       line.activeSinceMs = clock.monotonic();
@@ -183,7 +186,7 @@ export class PeerLink {
   #flush(line: Line): void {
     if (this.#queue.length === 0 || line.isBlocked) return;
     const isSmall = (message: Message): boolean => message.type !== 'append';
-    // Raft does not mind the order, and an election does not wait behind megabytes of entries.
+    // Raft tolerates reordering, and an election must not wait behind megabytes of entries.
     const messages =
       this.#queue.length === 1
         ? this.#queue
@@ -207,7 +210,7 @@ export class PeerLink {
     if (error instanceof CallFailure) {
       if (isRemoval(error)) this.#parts.removed();
       if (isLoss(error)) this.#parts.lostData();
-      // Nobody is there, or by now somebody else.
+      // The URL is unreachable or now belongs to another member, so try the next one.
       this.#urlAt++;
     }
     this.#cancelDial = this.#parts.clock.after(redialAfterMs, () => {

@@ -1,6 +1,7 @@
-// Peers: the transport between processes, over gRPC. Each member keeps one connection to every other one for what it sends
-// (messages in one long stream, snapshots, forwarded batches and questions beside it), and listens for what they send. Both
-// sides name their cluster and themselves; who belongs to another cluster or was removed is refused.
+// The gRPC peer transport. Each member dials every other member and uses that connection for all it
+// sends: one long-lived stream of Raft messages, plus snapshots, forwarded proposals and peer
+// requests. Calls carry cluster and member IDs, and those from another cluster or a removed member
+// are rejected.
 import type { Server } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import type { Clock } from '../../../runtime/clock.js';
@@ -25,35 +26,37 @@ import { methods, outcomes, termHeader, type AskAnswer } from './service.js';
 export type { PeerTls } from './connection.js';
 
 export interface PeersOptions {
-  /** Port 0 = any free one. None: nobody can write to this member. */
+  /** Port 0 picks a free port. If the list is empty, peers cannot reach this member. */
   readonly listenUrls: readonly string[];
-  /** Where others reach this member; absent: where it listens. */
+  /** The URLs at which peers reach this member. Defaults to the listen URLs. */
   readonly advertiseUrls?: readonly string[];
-  /** Of the listening side; absent: without TLS. */
+  /** The TLS settings of the listener. If absent, it does not use TLS. */
   readonly listenTls?: ListenerTls;
-  /** Shown to https peers, and whom of them to trust. */
+  /** The client certificate and CA bundle for connections to HTTPS peers. */
   readonly tls?: PeerTls;
-  /** A TLS client was not let in: from where, and why. */
+  /** Called with the remote address and the reason when a TLS client is rejected. */
   readonly rejected?: (from: string, why: string) => void;
   readonly clock: Clock;
-  /** etcd --election-timeout: a connection that is silent for twice as long is given up. Default 1,000. */
+  /**
+   * etcd's --election-timeout, 1,000 by default. A connection silent for twice as long is closed.
+   */
   readonly electionMs?: number;
 }
 
 const forwardTimeoutMs = 7_000;
 const electionMsDefault = 1_000;
-/** Members that are remembered by what they say. */
+/** Limits the number of members whose advertised URLs are cached. */
 const toldMax = 64;
 
 export class Peers implements Transport {
   readonly #options: PeersOptions;
   readonly #links = new Map<MemberId, PeerLink>();
-  /** To members that have left or moved: they wait for answers. */
+  /** Links to removed or moved members that are still waiting for responses. */
   readonly #retired = new Set<PeerLink>();
   #peers: readonly Peer[] = [];
   /**
-   * What members that have called say of where they are. Who was away while others moved or came hears of it from them, and only if they get
-   * his answers.
+   * The URLs that members advertised when they connected. A member that was down while others moved
+   * or joined can only catch up from them, and needs these URLs to respond.
    */
   readonly #told = new Map<MemberId, readonly string[]>();
   #removed: ReadonlySet<MemberId> = new Set();
@@ -69,7 +72,7 @@ export class Peers implements Transport {
     this.#options = options;
   }
 
-  /** As given, with the ports that were taken. */
+  /** The listen URLs, with port 0 replaced by the bound port. */
   get urls(): readonly string[] {
     return this.#listening?.urls ?? [];
   }
@@ -124,7 +127,7 @@ export class Peers implements Transport {
     if (link?.activeSinceMs === undefined) return 'not-sent';
     const answer = await link.call(methods.forward, payload, forwardTimeoutMs, termHeader(term));
     const outcome = outcomes[answer[0] ?? outcomes.length];
-    if (!outcome) throw new Error('the leader gave an answer of another version');
+    if (!outcome) throw new Error('the leader returned an unknown forwarding outcome');
     return outcome;
   }
 
@@ -162,7 +165,7 @@ export class Peers implements Transport {
     this.#isStopped = true;
     for (const link of [...this.#links.values(), ...this.#retired]) link.close();
     this.#links.clear();
-    // One that is stopped while it starts has ports all the same.
+    // If start() is still in progress, wait for it so that its ports are released.
     const listening = await this.#opening?.catch(() => undefined);
     const stopped = listening?.stop();
     this.#server?.forceShutdown();
@@ -181,7 +184,10 @@ export class Peers implements Transport {
     this.#relink();
   }
 
-  /** What the cluster says of where a member is comes before what that member says. */
+  /**
+   * Reconciles the links with the peers. URLs from the member list are tried before advertised
+   * ones.
+   */
   #relink(): void {
     const wanted = new Map(this.#peers.map((peer) => [peer.id, peer.urls]));
     for (const [id, told] of this.#told)
@@ -230,7 +236,10 @@ export class Peers implements Transport {
 const isSame = (a: readonly string[] | undefined, b: readonly string[]): boolean =>
   a?.length === b.length && a.every((url, at) => url === b[at]);
 
-/** Whatever went wrong on the way is a timeout to the asker: nobody knows how far the question came. */
+/**
+ * Decodes a peer's response. Any transport error becomes 'timeout', because the request may or may
+ * not have been processed.
+ */
 async function answerOf(answer: Promise<Buffer>): Promise<PeerReply> {
   let bytes: Buffer;
   try {
@@ -238,7 +247,7 @@ async function answerOf(answer: Promise<Buffer>): Promise<PeerReply> {
   } catch (cause) {
     throw new StoreError('timeout', { cause });
   }
-  // as: a member of this version sends nothing else.
+  // Safe because members respond only with a PeerResponse.
   const result = packr.unpack(bytes) as AskAnswer;
   if ('reply' in result) return result.reply;
   const code = storeErrorCodes.find((known) => known === result.error);

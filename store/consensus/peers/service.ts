@@ -1,9 +1,9 @@
-// The service members offer one another: four methods over raw bytes, and who may call them.
+// The gRPC service between members, and its caller checks. All four methods carry raw bytes:
 //
-//   Messages   stream of frames (message-codec.ts), one way; open as long as the connection
-//   Snapshot   stream: a frame with the snapshot message, then the chunks; answered when it is installed
-//   Forward    a batch of commands -> one byte, the outcome
-//   Ask        MessagePack of a PeerRequest -> MessagePack of an AskAnswer
+//   Messages  one-way stream of frames (message-codec.ts), open for the life of the connection
+//   Snapshot  stream of the snapshot message and its chunks; responds once it is installed
+//   Forward   a batch of commands -> one byte, the outcome
+//   Ask       a PeerRequest -> a PeerResponse, both as MessagePack
 import { status, Metadata, type MethodDefinition, type StatusObject } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import type { StoreErrorCode } from '../../errors.js';
@@ -36,10 +36,10 @@ export const methods = {
   ask: method('Ask', false),
 } as const;
 
-/** Appends are cut at 512 KiB, but one entry may be as big as a request. */
+/** Appends are limited to 512 KiB, but a single entry can be as large as a request. */
 export const frameBytesMax = 1 << 20;
 
-/** Of the listening side. Broken connections are noticed by pings, not by TCP's patience (minutes). */
+/** Keepalive pings detect broken connections in seconds; TCP would take minutes. */
 export const serverOptions = {
   'grpc.max_receive_message_length': -1,
   'grpc.max_send_message_length': -1,
@@ -59,8 +59,8 @@ const key = {
 } as const;
 
 /**
- * What a member understands, announced by both sides of the stream of messages. Builds without it count as 0.
- *   1  a forwarded batch is taken in the term it names, or not at all
+ * The peer protocol version, which both ends of the message stream announce. Builds that announce
+ * none count as 0. From version 1, a forwarded batch is accepted only in the term that it names.
  */
 const version = 1;
 
@@ -85,7 +85,7 @@ export function termOf(metadata: Metadata): number | undefined {
 const emptyLog = 'empty';
 const removedText = 'the member has been removed from the cluster';
 
-/** What a call says of who makes it. */
+/** Returns the headers that identify the caller and the intended recipient. */
 export function headersOf(
   self: LogIdentity,
   to: MemberId,
@@ -101,10 +101,10 @@ export function headersOf(
 }
 
 const urlsMax = 16;
-/** Printable characters, but for the comma. */
+/** Allows printable ASCII characters except the comma. */
 const urlForm = /^(?:https?|unixs?):\/\/[!-+\--~]{1,300}$/;
 
-/** Where the caller is to be reached, said once a connection. */
+/** Advertises the caller's peer URLs. It is sent once per connection. */
 export function urlsHeader(urls: readonly string[]): Readonly<Record<string, string>> {
   const told = urls.filter((url) => urlForm.test(url)).slice(0, urlsMax);
   return told.length === 0 ? {} : { [key.urls]: told.join(',') };
@@ -121,7 +121,7 @@ export interface KnownMembers {
   readonly isStarted: (member: MemberId) => boolean;
 }
 
-/** Who calls: a member of this cluster, or nobody (no metadata). Else the refusal. */
+/** Returns the calling member's ID, undefined for an anonymous caller, or a rejection. */
 export function callerOf(
   metadata: Metadata,
   self: LogIdentity,
@@ -135,8 +135,7 @@ export function callerOf(
   };
   const from = read(key.from);
   if (from === undefined) return { from };
-  if (read(key.cluster) !== self.clusterId)
-    return { refusal: refusal('the cluster ID is another one') };
+  if (read(key.cluster) !== self.clusterId) return { refusal: refusal('cluster ID mismatch') };
   if (read(key.to) !== self.memberId) return { refusal: refusal('another member listens here') };
   if (isRemoved(from)) return { refusal: removal };
   if (metadata.get(key.log)[0] === emptyLog && isStarted(from)) return { refusal: loss };
@@ -148,15 +147,16 @@ export const refusal = (details: string): Partial<StatusObject> => ({
   details,
 });
 
-/** How a member learns that it was removed: whatever it says from then on is answered with this. */
+/** The response to every call from a removed member, which is how it learns of its removal. */
 export const removal: Partial<StatusObject> = {
   code: status.PERMISSION_DENIED,
   details: removedText,
 };
 
 /**
- * To a member that was up before and comes with an empty log: it has forgotten its votes and what it acknowledged. When it
- * began anew nobody was there to say so (member/bootstrap.ts), and its vote could make a leader that lacks what was committed.
+ * The response to a previously started member that connects with an empty log, and so has lost its
+ * votes and acknowledged entries. This covers the case where no peer was reachable when it
+ * bootstrapped. Its vote could otherwise elect a leader that lacks committed entries.
  */
 export const loss: Partial<StatusObject> = {
   code: status.DATA_LOSS,

@@ -1,4 +1,4 @@
-// One snapshot on its way to another member: its message, then the chunks, as fast as they are taken.
+// Streams a snapshot to a peer with backpressure: first the Raft message, then the data chunks.
 import type { Clock } from '../../../runtime/clock.js';
 import type { SnapshotMessage } from '../transport.js';
 import { cancelCall, frameOf, type OpenCall } from './connection.js';
@@ -6,7 +6,7 @@ import { encodeMessages } from './message-codec.js';
 
 const timeoutMs = 3_600_000;
 
-/** Resolves when it is installed there. Rejects with a CallFailure. */
+/** Resolves when the peer has installed the snapshot, or rejects with PeerCallError. */
 export async function streamSnapshot(
   call: OpenCall,
   message: SnapshotMessage,
@@ -28,7 +28,7 @@ export async function streamSnapshot(
   }
 }
 
-/** Waits whenever the stream is full; stops when the answer is there: nobody reads any more then. */
+/** Waits whenever the stream is full, but not after the response, when the peer stops reading. */
 async function writeAll(
   { stream, answer }: OpenCall,
   message: SnapshotMessage,

@@ -1,5 +1,6 @@
-// The candidate, in two rounds: a pre-vote asks whether an election could be won without disturbing anyone
-// (dissertation §9.6), the vote then is the real one (Raft §5.2). The own vote counts once it is on disk.
+// The candidate role. A pre-vote first checks, without disrupting the cluster, whether an election
+// could be won (dissertation §9.6). The real election follows (Raft §5.2). The candidate's own vote
+// counts only once it is persisted.
 
 import { countVotes } from './quorum.js';
 import { noMember } from './message.js';
@@ -21,7 +22,7 @@ export class Candidate implements RoleBehaviour {
     this.name = campaign === 'pre-vote' ? 'pre-candidate' : 'candidate';
   }
 
-  /** Apart from the constructor, as it may end the role at once (a single voter). */
+  /** This is separate from the constructor because a single voter changes role immediately. */
   start(): void {
     const { core } = this;
     const { log } = core;
@@ -40,8 +41,8 @@ export class Candidate implements RoleBehaviour {
         transfer: this.campaign === 'transfer',
         ...knownCommit(core),
       };
-      // A vote request may not outlive what it states: a crash before the save would leave this member
-      // with a shorter log in the same term, and grants to the longer one on their way.
+      // A vote request waits for the save. Otherwise a crash could leave this member with a shorter
+      // log in the same term, while votes granted to the longer log are in flight.
       if (isPreVote) core.sendNow(voter, { type: 'pre-vote', ...request }, core.term + 1);
       else core.sendPromise(voter, { type: 'vote', ...request });
     }
@@ -66,7 +67,8 @@ export class Candidate implements RoleBehaviour {
         if (this.campaign !== 'pre-vote') this.counted(message);
         break;
       default:
-        // Messages of a leader were turned into a step down by raft.ts; the rest is for other roles.
+        // Raft.step() has already stepped down for a leader's message. The rest are for other
+        // roles.
         break;
     }
   }
@@ -76,11 +78,11 @@ export class Candidate implements RoleBehaviour {
   }
 
   flush(): void {
-    // Requests left when the campaign started.
+    // The vote requests were sent when the campaign started.
   }
 
   givenOut(): void {
-    // Counted by leaders only.
+    // Only the leader tracks uncommitted bytes.
   }
 
   saved(): void {
@@ -90,13 +92,13 @@ export class Candidate implements RoleBehaviour {
   }
 
   stop(): void {
-    // Nothing to hand back.
+    // A candidate has no pending reads.
   }
 
   private counted(reply: VoteReply): void {
     const { core } = this;
     if (learnCommit(core, reply) && !core.mayCampaign) {
-      // A membership change turns out to be committed: it is applied before anything else.
+      // A membership change turns out to be committed, and must be applied before campaigning.
       core.transitions.follow(core.term);
       return;
     }

@@ -1,5 +1,5 @@
-// What every role shares: identity, term and vote, the log, and the effects waiting for the next Ready.
-// A role acts by changing this and by asking for a transition; raft.ts owns the transitions.
+// The state that all Raft roles share: ID, term, vote, log, and the output for the next Ready. A
+// role updates this state and requests transitions, which raft.ts performs.
 
 import assert from 'node:assert/strict';
 import { ReplicatedLog } from './log.js';
@@ -21,11 +21,14 @@ import type {
 type WithoutEnvelope<M> = M extends Message ? Omit<M, 'from' | 'to' | 'term'> : never;
 export type MessageBody = WithoutEnvelope<Message>;
 
-/** 'transfer' is a vote the leader asked for: it skips the pre-vote and the lease (dissertation §3.10). */
+/**
+ * A 'transfer' election is requested by the leader. It skips the pre-vote and overrides the leader
+ * lease (dissertation §3.10).
+ */
 export type Campaign = 'pre-vote' | 'vote' | 'transfer';
 
 export interface Transitions {
-  /** Only with a term at least as high as the current one. */
+  /** `term` must not be lower than the current term. */
   readonly follow: (term: number) => void;
   readonly campaign: (campaign: Campaign) => void;
   readonly lead: () => void;
@@ -34,16 +37,18 @@ export interface Transitions {
 export interface RoleBehaviour {
   readonly name: Role;
   tick(): void;
-  /** A message of the current term (raft.ts has dealt with terms and votes). */
+  /**
+   * Handles a message of the current term. Raft.step() has already handled terms and vote requests.
+   */
   step(message: Message): void;
   requestRead(id: bigint): void;
-  /** Called before a Ready is put together: queued work becomes messages, once for all of it. */
+  /** Called before a Ready is built, to turn all queued work into messages at once. */
   flush(): void;
-  /** Committed entries that leave for applying. */
+  /** Called with the committed entries that are being emitted for applying. */
   givenOut(entries: readonly Entry[]): void;
-  /** The own log or vote has reached the disk. */
+  /** Called when this member's log or vote has been persisted. */
   saved(): void;
-  /** The role ends: hands back what it can no longer answer. */
+  /** Called when the role ends. Drops the reads that it can no longer serve. */
   stop(): void;
 }
 
@@ -56,18 +61,18 @@ export class Core {
   vote: MemberId;
   leader: MemberId = noMember;
   membership: Membership;
-  /** The last term in which a vote for itself is known to be on disk. */
+  /** The last term in which this member's vote for itself is known to be persisted. */
   ownVoteSavedIn = 0;
-  /** As a follower: ticks since word from the leader. As a leader: since the last quorum check. */
+  /** Ticks since the last message from the leader or, on the leader, since the last CheckQuorum. */
   electionElapsed = 0;
   electionTimeoutTicks = 0;
   send: Message[] = [];
   sendAfterSave: Message[] = [];
   reads: ReadState[] = [];
   droppedReads: bigint[] = [];
-  /** Membership changes given out for applying and not yet confirmed by applyConfChange. */
+  /** Membership changes emitted for applying but not yet passed to applyConfChange. */
   private confChangesGivenOut = 0;
-  /** Those of them a snapshot has overtaken: their effect is in its membership already. */
+  /** How many of the pending changes are already included in a restored snapshot's membership. */
   private confChangesOvertaken = 0;
 
   constructor(config: RaftConfig, stable: StableLog, transitions: Transitions) {
@@ -96,15 +101,16 @@ export class Core {
     return this.isVoter && this.membership.voters.length === 1;
   }
 
-  /** All members but this one. */
+  /** All voters and learners except this member. */
   get peers(): readonly MemberId[] {
     const { voters, learners } = this.membership;
     return [...voters, ...learners].filter((member) => member !== this.id);
   }
 
   /**
-   * May this member start an election? Not with a membership it knows to be old: the majorities of
-   * memberships two changes apart need not overlap (dissertation §4.1).
+   * Whether this member may start an election. It may not while it knows that its membership is
+   * stale, because the quorums of memberships that are two changes apart need not overlap
+   * (dissertation §4.1).
    */
   get mayCampaign(): boolean {
     return (
@@ -115,7 +121,7 @@ export class Core {
     );
   }
 
-  /** Has everything up to `index` been applied, membership changes included? */
+  /** Returns true if everything up to `index` has been applied, including membership changes. */
   hasApplied(index: number): boolean {
     return this.confChangesGivenOut === 0 && this.log.applied >= index;
   }
@@ -138,7 +144,9 @@ export class Core {
     this.vote = member;
   }
 
-  /** Timeouts are spread over [electionTicks, 2 * electionTicks) to keep votes from splitting (Raft §5.2). */
+  /**
+   * Randomizes the timeout in [electionTicks, 2 * electionTicks) to avoid split votes (Raft §5.2).
+   */
   resetElectionTimer(): void {
     const { electionTicks, random } = this.config;
     this.electionElapsed = 0;
@@ -154,15 +162,15 @@ export class Core {
     this.electionElapsed = 0;
   }
 
-  /** May leave before anything is saved: promises nothing about the disk. */
+  /** Queues a message that does not depend on persisted state and can be sent immediately. */
   sendNow(to: MemberId, body: MessageBody, term = this.term): void {
-    assert(to !== this.id, 'a member does not write to itself');
+    assert(to !== this.id, 'a member does not send messages to itself');
     this.send.push({ from: this.id, to, term, ...body });
   }
 
-  /** Leaves once everything decided so far is on disk. */
+  /** Queues a message that is sent only after all state changes so far are persisted. */
   sendPromise(to: MemberId, body: MessageBody, term = this.term): void {
-    assert(to !== this.id, 'a member does not write to itself');
+    assert(to !== this.id, 'a member does not send messages to itself');
     this.sendAfterSave.push({ from: this.id, to, term, ...body });
   }
 
@@ -172,7 +180,7 @@ export class Core {
     return entries;
   }
 
-  /** Takes over a change whose entry was given out for applying. */
+  /** Activates a membership change whose entry was emitted for applying. */
   applyConfChange(change: ConfChange): void {
     assert(this.confChangesGivenOut > 0, 'a membership change comes from a committed entry');
     this.confChangesGivenOut--;

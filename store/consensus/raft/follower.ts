@@ -1,4 +1,5 @@
-// The follower: takes over the leader's log, and stands for election when it hears no leader (Raft §5.2, §5.3).
+// The follower role: replicates the leader's log, and starts an election when the leader is silent
+// (Raft §5.2, §5.3).
 
 import assert from 'node:assert/strict';
 import { ForwardedReads } from './forwarded-read-index.js';
@@ -22,7 +23,7 @@ export class Follower implements RoleBehaviour {
     const { core } = this;
     core.electionElapsed++;
     this.reads.tick();
-    // The only voter has nobody to wait for.
+    // A single voter does not need to wait for the election timeout.
     if (!core.isOnlyVoter && core.electionElapsed < core.electionTimeoutTicks) return;
     if (!core.isVoter) return;
     core.resetElectionTimer();
@@ -38,7 +39,7 @@ export class Follower implements RoleBehaviour {
         break;
       case 'heartbeat':
         core.heardFromLeader(message.from);
-        // The leader caps `commit` by what it knows to match here.
+        // The leader caps `commit` at this follower's match index.
         core.log.commitTo(message.commit);
         core.sendNow(message.from, {
           type: 'heartbeat-reply',
@@ -58,10 +59,10 @@ export class Follower implements RoleBehaviour {
         break;
       case 'transfer-leader':
       case 'read-index':
-        // Meant for a leader this member no longer is, or never was: the sender asks again.
+        // These are meant for the leader. The sender will retry.
         break;
       default:
-        // Answers to an earlier role of this member.
+        // Ignore responses to an earlier role of this member.
         break;
     }
   }
@@ -75,37 +76,41 @@ export class Follower implements RoleBehaviour {
   }
 
   givenOut(): void {
-    // Counted by leaders only.
+    // Only the leader tracks uncommitted bytes.
   }
 
   saved(): void {
-    // A follower's promises travel as messages.
+    // The follower's acknowledgements are already queued in `sendAfterSave`.
   }
 
   stop(): void {
     this.reads.drop();
   }
-  /** Answers in the order of the questions, and only for what is on disk by then. */
+  /**
+   * Handles AppendEntries. Responses are sent in request order, after the entries are persisted.
+   */
   private append({ from, prevIndex, prevTerm, entries, commit }: Append): void {
     const { core } = this;
     const { log } = core;
     log.checkCommitted(prevIndex, prevTerm);
     for (const { index, term } of entries) log.checkCommitted(index, term);
-    // Every leader has what is committed here (Leader Completeness, Raft §5.4.3): up to there they need not meet.
+    // Every leader has all committed entries (Leader Completeness, Raft §5.4.3), so the consistency
+    // check is needed only above the commit index.
     if (prevIndex > log.commit && !log.matches(prevIndex, prevTerm)) {
       core.sendPromise(from, this.refused(prevIndex, prevTerm));
       return;
     }
     log.accept(entries.filter(({ index }) => index > log.commit));
-    // What follows the last of these entries may be of a leader whose term is over.
+    // Entries after this index may come from a deposed leader, so they must not be committed.
     const matching = prevIndex + entries.length;
     log.commitTo(Math.min(commit, matching));
     core.sendPromise(from, accepted(Math.max(matching, log.commit)));
   }
 
   /**
-   * Names the last entry here that the leader can have, too. Up to `prevIndex` its log has no term after `prevTerm`:
-   * what is of a later one here is passed over as a whole (end of Raft §5.3).
+   * Builds a rejection whose hint is the last local entry that could match the leader's log. The
+   * leader has no term above `prevTerm` up to `prevIndex`, so local entries of later terms are
+   * skipped (end of Raft §5.3).
    */
   private refused(prevIndex: number, prevTerm: number): AppendReply {
     const { log } = this.core;
@@ -122,7 +127,7 @@ export class Follower implements RoleBehaviour {
     const { core } = this;
     if (snapshot.index <= core.log.commit) return;
     if (core.log.matches(snapshot.index, snapshot.term)) {
-      // Everything the snapshot holds is here already: only news of a commit.
+      // The log already contains everything in the snapshot, so only the commit index advances.
       core.log.commitTo(snapshot.index);
       return;
     }

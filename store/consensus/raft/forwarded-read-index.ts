@@ -1,11 +1,12 @@
-// Reads asked of a member that is not the leader: it asks the leader for the read index, one message for
-// all reads of a round. Contexts grow within one start of a process and differ between two (the upper half
-// is random), so that an answer to an earlier life is never taken for a fresh one. The leader's side: read-index.ts.
+// The follower's side of ReadIndex. It requests the read index from the leader, with one message
+// per batch of reads. Contexts increase within a process and have a random upper half, so a
+// response meant for a previous run is never mistaken for a current one. See read-index.ts for the
+// leader's side.
 
 import { noMember } from './message.js';
 import type { Core } from './core.js';
 
-/** More at once are refused (Ready.droppedReads). */
+/** Reads beyond this limit are reported in `Ready.droppedReads`. */
 export const readsWaitingMax = 65_536;
 
 interface Batch {
@@ -41,7 +42,7 @@ export class ForwardedReads {
     this.ask(this.context);
   }
 
-  /** Question or answer may have been lost; asking with the latest context answers all before it. */
+  /** Retries in case a message was lost. The latest context covers all earlier batches. */
   tick(): void {
     const last = this.asked.at(-1);
     if (last === undefined) return;
@@ -49,7 +50,9 @@ export class ForwardedReads {
     if (this.ticksSinceAsked >= this.core.config.heartbeatTicks) this.ask(last.context);
   }
 
-  /** An index the leader confirmed after it got `context` also serves everything asked before. */
+  /**
+   * An index that the leader confirmed after receiving `context` also serves all earlier batches.
+   */
   answered(context: bigint, index: number): void {
     const last = this.asked.at(-1);
     if (last === undefined || context > last.context) return;

@@ -1,4 +1,5 @@
-// The leader: orders proposals, replicates them, and steps down when it can no longer reach a majority.
+// The leader role: appends proposals, replicates them, and steps down when it cannot reach a
+// quorum.
 
 import assert from 'node:assert/strict';
 import { LeaderReads } from './read-index.js';
@@ -18,20 +19,22 @@ export class Leader implements RoleBehaviour {
   private readonly reads: LeaderReads;
   private heartbeatElapsed = 0;
   private transferee: MemberId = noMember;
-  /** No membership change may be proposed before everything up to here has been applied. */
+  /** No membership change may be proposed until this index has been applied. */
   private confChangeIndex: number;
-  /** Bytes of this term's proposals that have not been given out for applying. */
+  /** The size of this term's proposals that have not yet been emitted for applying. */
   private uncommittedBytes = 0;
 
   constructor(core: Core) {
     this.core = core;
     this.replication = new Replication(core);
     this.reads = new LeaderReads(core);
-    // The tail may hold a change an earlier leader proposed; looking for it costs more than waiting.
+    // The log may end with a change from an earlier leader. Waiting is cheaper than scanning for
+    // it.
     this.confChangeIndex = core.log.lastIndex;
     core.leader = core.id;
     core.resetElectionTimer();
-    // Only an entry of the own term can be committed by counting, and brings the rest along (Raft §5.4.2, §8).
+    // Only an entry of the current term can be committed by counting replicas, so append a no-op
+    // that commits all earlier entries with it (Raft §5.4.2, §8).
     this.append('normal', nothing);
   }
 
@@ -40,7 +43,8 @@ export class Leader implements RoleBehaviour {
     core.electionElapsed++;
     if (core.electionElapsed >= core.config.electionTicks) {
       core.electionElapsed = 0;
-      // A transfer that takes longer than an election has failed (dissertation §3.10).
+      // Abort a leadership transfer that takes longer than an election timeout (dissertation
+      // §3.10).
       this.transferee = noMember;
       if (!this.replication.takeQuorumActive()) {
         core.transitions.follow(core.term);
@@ -75,7 +79,7 @@ export class Leader implements RoleBehaviour {
         assert.fail('at most one leader in a term (Election Safety, Raft §5.2)');
         break;
       default:
-        // Answers to an earlier role of this member.
+        // Ignore responses to an earlier role of this member.
         break;
     }
   }
@@ -83,7 +87,7 @@ export class Leader implements RoleBehaviour {
   propose(type: Entry['type'], data: Uint8Array): ProposalOutcome {
     if (this.transferee !== noMember) return 'not-leader';
     const bytes = this.uncommittedBytes + data.length;
-    // One proposal always fits, however large.
+    // A single proposal is always accepted, regardless of its size.
     if (this.uncommittedBytes > 0 && bytes > this.core.config.uncommittedBytesMax)
       return 'backlog-full';
     this.uncommittedBytes = bytes;
@@ -91,7 +95,10 @@ export class Leader implements RoleBehaviour {
     return 'accepted';
   }
 
-  /** A second change before the first is applied becomes an empty entry (dissertation §4.1: one at a time). */
+  /**
+   * Only one membership change may be pending (dissertation §4.1). A second one is replaced with an
+   * empty entry.
+   */
   proposeConfChange(data: Uint8Array): ProposalOutcome {
     if (!this.core.hasApplied(this.confChangeIndex)) return this.propose('normal', nothing);
     const outcome = this.propose('conf-change', data);
@@ -119,7 +126,7 @@ export class Leader implements RoleBehaviour {
   givenOut(entries: readonly Entry[]): void {
     for (const { term, data } of entries)
       if (term === this.core.term) this.uncommittedBytes -= data.length;
-    assert(this.uncommittedBytes >= 0, 'only what was counted is given out');
+    assert(this.uncommittedBytes >= 0, 'uncommitted bytes never go negative');
   }
 
   requestRead(id: bigint): void {
@@ -148,9 +155,9 @@ export class Leader implements RoleBehaviour {
   }
 
   /**
-   * A leader that was removed or demoted leads on, without counting itself (dissertation §4.2.2), until a
-   * voter that has everything takes over: one that stepped down at once could take the news of its removal
-   * with it, and leave the others waiting for its vote.
+   * Transfers leadership to the most up-to-date voter. A removed or demoted leader keeps leading
+   * until then, without counting itself (dissertation §4.2.2). If it stepped down immediately, the
+   * others might never learn of its removal and would wait for its vote.
    */
   private handOver(): void {
     const matchOf = (voter: MemberId): number => this.replication.progress.get(voter)?.match ?? 0;
@@ -176,7 +183,9 @@ export class Leader implements RoleBehaviour {
     this.replication.sendHeartbeats(this.reads.round);
   }
 
-  /** The transferee may start once it has the whole log; nothing is added to it meanwhile. */
+  /**
+   * Sends TimeoutNow once the transferee has the whole log. No proposals are accepted meanwhile.
+   */
   private finishTransfer(): void {
     const { core, transferee } = this;
     const match = this.replication.progress.get(transferee)?.match;

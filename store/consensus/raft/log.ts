@@ -1,13 +1,17 @@
-// The log as the core sees it: what the driver has saved (StableLog) followed by the unstable tail that
-// is still on its way to disk. Invariants:
-//   applied <= commit <= lastIndex, applied <= stableIndex, stableIndex + unstable.length == lastIndex.
-// A save is handed out once and reported once, in order; a truncation in between shortens what the
-// report vouches for, so an overwritten entry is never taken for a saved one.
+// The Raft core's view of the log: the persisted entries (StableLog), followed by an unstable tail
+// that is not yet on disk. Invariants:
+//
+//   applied <= commit <= lastIndex
+//   applied <= stableIndex
+//   stableIndex + unstable.length == lastIndex
+//
+// Each save is emitted once and reported once, in order. A truncation in between shortens the range
+// that the report covers, so an overwritten entry is never considered persisted.
 
 import assert from 'node:assert/strict';
 import type { Entry, SnapshotMark, StableLog } from './message.js';
 
-/** Counted on top of an entry's data, so that empty entries are limited too. */
+/** Added to each entry's size, so that size limits also bound the number of empty entries. */
 const entryOverheadBytes = 32;
 const scanBytesMax = 1 << 20;
 
@@ -21,7 +25,7 @@ export interface UnsavedPart {
   readonly snapshot: SnapshotMark | undefined;
 }
 
-/** Only entries that are here can be committed here: a leader that says otherwise has this member's word for them. */
+/** A peer refers to an entry that this member acknowledged earlier but no longer has. */
 export class CommittedEntryMissing extends Error {
   constructor(index: number, lastIndex: number) {
     super(`the cluster counts on entry ${index} of this member, whose log ends at ${lastIndex}`);
@@ -29,7 +33,10 @@ export class CommittedEntryMissing extends Error {
   }
 }
 
-/** A leader has every committed entry (Leader Completeness, Raft §5.4.3), unless a majority has lost its data. */
+/**
+ * The leader's log conflicts with a committed entry. Leader Completeness (Raft §5.4.3) rules this
+ * out unless a majority has lost data.
+ */
 export class CommittedEntryReplaced extends Error {
   constructor(index: number, term: number, ownTerm: number) {
     super(
@@ -40,18 +47,21 @@ export class CommittedEntryReplaced extends Error {
 }
 
 export class ReplicatedLog {
-  /** Last index known to be stored on a quorum. */
+  /** The highest index known to be stored on a quorum. */
   commit: number;
-  /** Last index given out for applying. */
+  /** The highest index emitted for applying. */
   applied: number;
-  /** Last index that is on this member's disk exactly as it stands here. */
+  /** The highest index up to which this log is persisted on the local disk. */
   stableIndex: number;
   private readonly stable: StableLog;
   private unstable: Entry[] = [];
-  /** Last index handed out for saving. */
+  /** The highest index emitted for saving. */
   private handedOut: number;
   private readonly saves: Save[] = [];
-  /** Installed, but not yet saved: until then it stands for everything before the unstable tail. */
+  /**
+   * A snapshot that was restored but not yet saved. It replaces everything before the unstable
+   * tail.
+   */
   private restored: SnapshotMark | undefined;
   private restoredHandedOut = true;
 
@@ -59,7 +69,8 @@ export class ReplicatedLog {
     this.stable = stable;
     this.stableIndex = stable.lastIndex;
     this.handedOut = stable.lastIndex;
-    // The saved commit index may lag behind what was applied: it is only written along with entries.
+    // The saved commit index can lag behind `applied`, because it is written only along with
+    // entries.
     this.commit = Math.max(commit, applied, stable.firstIndex - 1);
     this.applied = applied;
     assert(applied >= stable.firstIndex - 1, 'the entries not yet applied must still be stored');
@@ -82,32 +93,34 @@ export class ReplicatedLog {
     return this.restored !== undefined;
   }
 
-  /** Undefined outside [firstIndex - 1, lastIndex]. */
+  /** Returns undefined outside [firstIndex - 1, lastIndex]. */
   term(index: number): number | undefined {
     if (index > this.stableIndex) return this.unstable[index - this.stableIndex - 1]?.term;
     if (this.restored) return index === this.restored.index ? this.restored.term : undefined;
     return index >= this.stable.firstIndex - 1 ? this.stable.term(index) : undefined;
   }
 
-  /** Same index and term: then both logs are the same up to there (Log Matching, Raft §5.3). */
+  /** Logs with the same term at an index are identical up to it (Log Matching, Raft §5.3). */
   matches(index: number, term: number): boolean {
     return this.term(index) === term;
   }
 
-  /** What a leader says of an entry that may be committed here. */
+  /** Throws if the leader's term for `index` conflicts with a locally committed entry. */
   checkCommitted(index: number, term: number): void {
     const ownTerm = index <= this.commit ? this.term(index) : undefined;
     if (ownTerm !== undefined && ownTerm !== term)
       throw new CommittedEntryReplaced(index, term, ownTerm);
   }
 
-  /** Is a log ending there at least as up to date as this one (Raft §5.4.1)? */
+  /**
+   * Returns true if a log with this last entry is at least as up to date as this one (Raft §5.4.1).
+   */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     const ownTerm = this.lastTerm;
     return lastTerm > ownTerm || (lastTerm === ownTerm && lastIndex >= this.lastIndex);
   }
 
-  /** Entries from `from` up to and excluding `to`, cut after `bytesMax`, but at least one. */
+  /** Returns the entries in [from, to), limited to `maxBytes` but including at least one. */
   entries(from: number, to: number, bytesMax: number): readonly Entry[] {
     if (from >= to) return [];
     const stableEnd = this.stableIndex + 1;
@@ -122,13 +135,18 @@ export class ReplicatedLog {
     return [...stored, ...cut(this.unstable, 0, to - stableEnd, bytesLeft)];
   }
 
-  /** Adds entries that follow lastIndex; only a leader writes its log this way (Leader Append-Only, §5.3). */
+  /**
+   * Appends an entry after lastIndex. A leader changes its log only this way (Leader Append-Only).
+   */
   append(entry: Entry): void {
     assert.equal(entry.index, this.lastIndex + 1, 'a log has no gaps');
     this.unstable.push(entry);
   }
 
-  /** Takes over a leader's entries that follow a matching prefix; keeps what is already there (Raft §5.3). */
+  /**
+   * Appends the leader's entries after a matching prefix. Entries that already match are kept, and
+   * a conflicting suffix is truncated (Raft §5.3).
+   */
   accept(entries: readonly Entry[]): void {
     const start = entries.findIndex((entry) => !this.matches(entry.index, entry.term));
     const first = entries[start];
@@ -148,14 +166,15 @@ export class ReplicatedLog {
     return true;
   }
   /**
-   * The last index in [from, to] of an entry of `term` or an earlier one; undefined when there is none. Terms never go
-   * back along a log, so it is found by halving. The term at every index asked for must be known.
+   * Returns the last index in [from, to] whose term is at most `term`, or undefined if there is
+   * none. Terms never decrease along a log, so this is a binary search. The terms of all indexes in
+   * the range must be known.
    */
   lastOfTermsUpTo(term: number, from: number, to: number): number | undefined {
     if (from > to || this.knownTerm(from) > term) return undefined;
     let found = from;
     let end = to;
-    // Up to `found` no term is later, after `end` all are.
+    // Invariant: terms up to `found` are <= `term`, and terms after `end` are greater.
     while (found < end) {
       const middle = Math.ceil((found + end) / 2);
       if (this.knownTerm(middle) <= term) found = middle;
@@ -164,9 +183,9 @@ export class ReplicatedLog {
     return found;
   }
 
-  /** Replaces the whole log by a snapshot (Raft §7). */
+  /** Replaces the whole log with a snapshot (Raft §7). */
   restore(snapshot: SnapshotMark): void {
-    assert(snapshot.index > this.commit, 'a snapshot never takes the log back');
+    assert(snapshot.index > this.commit, 'a snapshot must be ahead of the commit index');
     this.unstable = [];
     this.stableIndex = snapshot.index;
     this.handedOut = snapshot.index;
@@ -185,7 +204,7 @@ export class ReplicatedLog {
     return this.handedOut < this.lastIndex || !this.restoredHandedOut;
   }
 
-  /** What the driver has to save next. Each call must be answered by one saveFinished(), in order. */
+  /** Returns what the driver must save next. Each call needs one saveFinished() call, in order. */
   takeUnsaved(): UnsavedPart {
     const entries = this.unstable.slice(this.handedOut - this.stableIndex);
     const snapshot = this.restoredHandedOut ? undefined : this.restored;
@@ -197,7 +216,7 @@ export class ReplicatedLog {
 
   saveFinished(): void {
     const save = this.saves.shift();
-    assert(save !== undefined, 'only what was handed out can be reported as saved');
+    assert(save !== undefined, 'only an emitted save can be reported as finished');
     if (save.snapshot !== undefined && save.snapshot === this.restored) this.restored = undefined;
     const count = save.lastIndex - this.stableIndex;
     if (count <= 0) return;
@@ -205,7 +224,7 @@ export class ReplicatedLog {
     this.stableIndex = save.lastIndex;
   }
 
-  /** The next entries to apply: committed and on this member's own disk. */
+  /** Returns the next entries to apply, which are both committed and persisted locally. */
   takeApplicable(bytesMax: number): readonly Entry[] {
     const end = Math.min(this.commit, this.stableIndex);
     if (this.applied >= end) return [];
@@ -214,7 +233,7 @@ export class ReplicatedLog {
     return entries;
   }
 
-  /** Is a membership change committed that has not been given out for applying? */
+  /** Returns true if a committed membership change has not yet been emitted for applying. */
   hasUnappliedConfChange(): boolean {
     for (let from = this.applied + 1; from <= this.commit;) {
       const page = this.entries(from, this.commit + 1, scanBytesMax);
@@ -226,7 +245,7 @@ export class ReplicatedLog {
 
   private knownTerm(index: number): number {
     const term = this.term(index);
-    assert(term !== undefined, `the log must still tell the term at ${index}`);
+    assert(term !== undefined, `the term at index ${index} must be known`);
     return term;
   }
 

@@ -1,6 +1,6 @@
-// Who is in the cluster, and how one change at a time turns one membership into the next. Changing a
-// single voter keeps old and new majorities overlapping (Raft dissertation §4.1), so no joint phase.
-// A change takes effect when it is applied; raft.ts explains why that is safe.
+// Single-server membership changes. Changing one voter at a time keeps the old and new quorums
+// overlapping (dissertation §4.1), so joint consensus is not needed. A change takes effect when it
+// is applied; raft.ts explains why that is safe.
 
 import assert from 'node:assert/strict';
 import type { ConfChange, MemberId, Membership } from './message.js';
@@ -8,7 +8,7 @@ import type { ConfChange, MemberId, Membership } from './message.js';
 const changeTypes = ['add-voter', 'add-learner', 'remove'] as const;
 const headerBytes = 9;
 
-/** One byte type, eight bytes member id (big endian), the rest is context. */
+/** The format is a type byte, a big-endian 8-byte member ID, and then the context. */
 export function encodeConfChange(change: ConfChange): Uint8Array {
   const bytes = new Uint8Array(headerBytes + change.context.length);
   bytes[0] = changeTypes.indexOf(change.type);
@@ -25,8 +25,8 @@ export function decodeConfChange(bytes: Uint8Array): ConfChange {
 }
 
 /**
- * The membership after `change`. The same on every member, so it never throws: a change that says
- * nothing new, or would leave no voter, gives back the membership it was handed.
+ * Returns the membership after `change`. It runs on every member, so it never throws: a change that
+ * is redundant or would remove the last voter has no effect.
  */
 export function changeMembership(membership: Membership, change: ConfChange): Membership {
   const { member } = change;
@@ -47,7 +47,7 @@ export function changeMembership(membership: Membership, change: ConfChange): Me
   }
 }
 
-/** An empty membership is a member that has yet to learn of its cluster: learners may come first there. */
+/** A joining member starts with an empty membership, to which learners may be added first. */
 function wouldLeaveNoVoter(after: Membership, before: Membership): boolean {
   return after.voters.length === 0 && before.voters.length > 0;
 }

@@ -1,5 +1,5 @@
-// Plain data of the Raft core: what is stored, sent and handed over. What the paper names has its name.
-// Term and index are safe integers (counters); member ids are bigint (identities).
+// The data types of the Raft core, named as in the Raft paper and etcd. Terms and indexes are safe
+// integers, and member IDs are bigints.
 
 export type MemberId = bigint;
 export const noMember: MemberId = 0n;
@@ -7,12 +7,12 @@ export const noMember: MemberId = 0n;
 export interface Entry {
   readonly index: number;
   readonly term: number;
-  /** 'normal' with an empty payload is the entry a new leader commits to learn what is committed. */
+  /** A 'normal' entry with no data is the no-op that a new leader appends. */
   readonly type: 'normal' | 'conf-change';
   readonly data: Uint8Array;
 }
 
-/** What must survive a crash (Raft §5.1 fig. 2); `commit` is an optimisation. */
+/** The state that must survive a crash (Raft figure 2). Persisting `commit` is an optimization. */
 export interface HardState {
   readonly term: number;
   readonly vote: MemberId;
@@ -24,14 +24,16 @@ export interface Membership {
   readonly learners: readonly MemberId[];
 }
 
-/** Where a log that starts with a snapshot starts. The state itself travels and is stored by the driver. */
+/**
+ * Snapshot metadata, which marks where the log starts. The driver transfers and stores the data.
+ */
 export interface SnapshotMark {
   readonly index: number;
   readonly term: number;
   readonly membership: Membership;
 }
 
-/** One-at-a-time membership changes (Raft dissertation §4.1). `context` is opaque to the core. */
+/** A single-server membership change (dissertation §4.1). `context` is opaque to the core. */
 export interface ConfChange {
   readonly type: 'add-voter' | 'add-learner' | 'remove';
   readonly member: MemberId;
@@ -44,7 +46,7 @@ interface Envelope {
   readonly term: number;
 }
 
-/** The sender's commit index and the term of the entry there; both 0 when its log no longer tells the term. */
+/** The sender's commit index and the term of that entry. Both are 0 if the term is unknown. */
 export interface KnownCommit {
   readonly commit: number;
   readonly commitTerm: number;
@@ -61,12 +63,12 @@ export type Message = Envelope &
       }
     | {
         readonly type: 'append-reply';
-        /** Accepted: last index now matching. Rejected: the prevIndex refused. */
+        /** The last matching index or, in a rejection, the rejected prevIndex. */
         readonly index: number;
         readonly rejected: boolean;
         /**
-         * Rejected: the last entry there that can be in the leader's log, too (end of Raft §5.3). It is there with this
-         * term, and none before it has a later one. Both 0 when accepted.
+         * In a rejection, the follower's last entry that could match the leader's log (end of Raft
+         * §5.3). No earlier entry has a term above `hintTerm`. Both are 0 otherwise.
          */
         readonly hintIndex: number;
         readonly hintTerm: number;
@@ -77,7 +79,7 @@ export type Message = Envelope &
         readonly type: 'vote' | 'pre-vote';
         readonly lastIndex: number;
         readonly lastTerm: number;
-        /** Set when the leader asked for this election (transfer): ignores the lease of a live leader. */
+        /** Set for a leadership transfer, so that voters ignore the current leader's lease. */
         readonly transfer: boolean;
       } & KnownCommit)
     | ({
@@ -91,21 +93,21 @@ export type Message = Envelope &
     | { readonly type: 'transfer-leader'; readonly transferee: MemberId }
   );
 
-/** The read asked for with `id` may be served once `index` is applied (Raft dissertation §6.4). */
+/** The read with this `id` may be served once `index` is applied (dissertation §6.4). */
 export interface ReadState {
   readonly id: bigint;
   readonly index: number;
 }
 
-/** Synchronous reads of what the driver has saved. Indices outside [firstIndex, lastIndex] are a caller's bug. */
+/** Synchronous access to the persisted log. Passing an index outside the log is a bug. */
 export interface StableLog {
-  /** First index still stored; snapshot index + 1. */
+  /** The first stored index, which is the snapshot index + 1. */
   readonly firstIndex: number;
-  /** Last index stored; firstIndex - 1 when empty. */
+  /** The last stored index, or firstIndex - 1 if the log is empty. */
   readonly lastIndex: number;
-  /** Term at index, for firstIndex - 1 <= index <= lastIndex. */
+  /** Requires firstIndex - 1 <= index <= lastIndex. */
   term(index: number): number;
-  /** Entries from `from` up to and excluding `to`, cut after `bytesMax` (but at least one). */
+  /** Returns the entries in [from, to), limited to `maxBytes` but including at least one. */
   entries(from: number, to: number, bytesMax: number): readonly Entry[];
   snapshot(): SnapshotMark;
 }
@@ -114,40 +116,40 @@ export interface RaftConfig {
   readonly id: MemberId;
   readonly hardState: HardState;
   /**
-   * As of `applied`. The first members of a cluster start from a mark at index 1, term 1 that holds the
-   * first membership; a member that joins starts from nothing (index 0, no members), and so is sent a
-   * snapshot, which tells it the membership, before any entry that changes one.
+   * The membership as of `applied`. A cluster's initial members start from a snapshot mark at index
+   * 1, term 1 that holds it. A joining member starts at index 0 with no members, so it learns the
+   * membership from a snapshot before it sees any change.
    */
   readonly membership: Membership;
-  /** Index up to which the state machine has applied before this start. */
+  /** The index up to which the state machine had applied entries before this start. */
   readonly applied: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly appendBytesMax: number;
   readonly inflightMessagesMax: number;
   readonly uncommittedBytesMax: number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
 }
 
-/** One round of effects. Field names say when; the driver must finish `save` (fsync) before `sendAfterSave`. */
+/** A batch of work for the driver, which must fsync `save` before it sends `sendAfterSave`. */
 export interface Ready {
   readonly save?: {
-    /** Stored along with the entries or after them: its commit may point at the last of them. */
+    /** Must not be stored before the entries, because its commit index may refer to them. */
     readonly hardState?: HardState;
     /** Overwrites anything stored at or after entries[0].index. */
     readonly entries: readonly Entry[];
-    /** Replaces the whole log and the state; stored before the entries. */
+    /** Replaces the whole log and the state machine. It must be stored before the entries. */
     readonly snapshot?: SnapshotMark;
   };
-  /** May leave at once (a leader's appends and heartbeats). */
+  /** Messages that can be sent immediately, such as the leader's appends and heartbeats. */
   readonly send: readonly Message[];
-  /** Votes and acks: promises about what is on disk. Waits for this Ready's save and all earlier ones. */
+  /** Votes and acknowledgements, which must wait for this Ready's save and all earlier ones. */
   readonly sendAfterSave: readonly Message[];
-  /** Committed and already saved here (before this round), in index order, each given out once. */
+  /** Committed entries that are already persisted locally, in order. Each is emitted once. */
   readonly apply: readonly Entry[];
   readonly reads: readonly ReadState[];
-  /** Reads that can no longer be answered here (leadership lost). */
+  /** Reads that this member can no longer serve, for example because it lost leadership. */
   readonly droppedReads: readonly bigint[];
   readonly state?: { readonly role: Role; readonly leader: MemberId; readonly term: number };
 }

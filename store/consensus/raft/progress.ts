@@ -1,34 +1,36 @@
-// What the leader knows of the log of another member, and what is on its way there (Raft §5.3).
+// The leader's view of one follower's log and of the appends in flight to it (Raft §5.3). The logs
+// are known to be identical up to `match`. The next append starts at `next`, and match < next.
 //
-// Up to `match` both logs are the same for certain. What is sent next starts at `next`, and
-//   match < next.
-// replicate: it is clear where the logs meet. Appends stream, `next` runs ahead of the answers.
-// probe:     it is not. One append asks whether they meet right before `next`, which stays until the answer.
-// snapshot:  they meet where the own log no longer reaches. Nothing is sent until the snapshot is there, or lost.
+//   replicate  The match point is known. Appends are pipelined, and `next` advances on send.
+//   probe      The match point is unknown. One append at a time tests the entry before `next`.
+//   snapshot   The follower needs compacted entries. Appends pause until the snapshot finishes.
 
 import assert from 'node:assert/strict';
 
 export type ReplicationState = 'probe' | 'replicate' | 'snapshot';
 
-/** Appends on their way when a stream starts. Each answer allows one more: a member that is far behind is not flooded. */
+/**
+ * The initial number of in-flight appends in the replicate state. Each acknowledgement allows one
+ * more, so a follower that is far behind is not flooded.
+ */
 const firstWindow = 8;
 
 export class MemberLog {
-  /** Has it answered anything since the last quorum check? */
+  /** True if the follower has responded since the last CheckQuorum. */
   isHeard = false;
-  /** The latest round of heartbeats it has answered (read-index.ts). */
+  /** The latest heartbeat round that the follower has acknowledged. See read-index.ts. */
   readRound = 0;
   private readonly windowMax: number;
   private provenIndex = 0;
   private nextIndex: number;
   private current: ReplicationState = 'probe';
-  /** Appends that may be unanswered. */
+  /** The number of appends that may currently be in flight. */
   private window = 1;
-  /** Where each unanswered append ends, oldest first. */
+  /** The last index of each in-flight append, oldest first. */
   private unanswered: number[] = [];
-  /** The commit index it knows, if nothing gets lost. Heartbeats repeat it. */
+  /** The highest commit index sent to the follower. Heartbeats repeat it in case it was lost. */
   private commitTold = 0;
-  /** A tick has passed without an answer to an append. */
+  /** True if a tick has passed since the last acknowledged append. */
   private isQuiet = false;
 
   constructor(lastIndex: number, windowMax: number) {
@@ -36,7 +38,7 @@ export class MemberLog {
     this.windowMax = windowMax;
   }
 
-  /** The highest index up to which its log is known to be the same, and on its disk. */
+  /** The highest index known to be replicated and persisted on the follower. */
   get match(): number {
     return this.provenIndex;
   }
@@ -57,25 +59,28 @@ export class MemberLog {
     return this.current === 'snapshot' || this.unanswered.length >= this.window;
   }
 
-  /** Is there a reason to send an append now? */
+  /** Returns true if an append should be sent now. */
   wants(lastIndex: number, commit: number): boolean {
     if (this.isPaused) return false;
     return this.current === 'probe' || this.nextIndex <= lastIndex || this.commitTold < commit;
   }
 
   appendSent(lastIndex: number, commit: number): void {
-    assert(!this.isPaused, 'what is on its way stays within the window');
+    assert(!this.isPaused, 'in-flight appends stay within the window');
     this.unanswered.push(lastIndex);
     this.tell(Math.min(commit, lastIndex));
     if (this.current === 'replicate') this.nextIndex = lastIndex + 1;
   }
 
-  /** A message with news of the commit index goes out. */
+  /** Records that a message carrying this commit index was sent. */
   tell(commit: number): void {
     this.commitTold = Math.max(this.commitTold, commit);
   }
 
-  /** Its log is the same up to `index`. `isKept`: the own log still has what follows. */
+  /**
+   * Records that the follower's log matches up to `index`.
+   * @param isRetained whether the leader's log still has the entries that follow it.
+   */
   accepted(index: number, isKept: boolean): void {
     const isNews = index > this.provenIndex;
     this.provenIndex = Math.max(this.provenIndex, index);
@@ -85,9 +90,9 @@ export class MemberLog {
     if (this.current === 'replicate') {
       this.unanswered = this.unanswered.filter((end) => end > index);
       this.window = Math.min(this.window + 1, this.windowMax);
-      assert(isAllProven || this.unanswered.length > 0, 'what is not proven is waited for');
+      assert(isAllProven || this.unanswered.length > 0, 'unacknowledged entries are in flight');
     } else if (this.current === 'probe' ? isNews || isAllProven : isNews && isKept) {
-      // Wherever the question was: from here on the logs are known to go together.
+      // The logs are now known to match at `matchIndex`, whichever index was being probed.
       this.current = 'replicate';
       this.nextIndex = this.provenIndex + 1;
       this.unanswered = [];
@@ -95,28 +100,30 @@ export class MemberLog {
     }
   }
 
-  /** Does it still matter that the logs differ at `index`? Newer answers may have told more. */
+  /** Returns false if a rejection at `index` is stale, because newer responses superseded it. */
   isOpen(index: number): boolean {
     if (index <= this.provenIndex || this.current === 'snapshot') return false;
     return this.current === 'probe' ? index === this.nextIndex - 1 : index < this.nextIndex;
   }
 
-  /** Asks next whether the logs meet at `index`. */
+  /** Enters the probe state. The next append tests whether the logs match at `index`. */
   probe(index: number): void {
-    assert(index >= this.provenIndex, 'what is known to match stays so');
+    assert(index >= this.provenIndex, 'the match index never decreases');
     this.current = 'probe';
     this.nextIndex = index + 1;
     this.unanswered = [];
     this.window = 1;
   }
 
-  /** Where it will be afterwards is asked from the end of the log, as of a new member. */
+  /** After the snapshot, probing restarts from the end of the log, as for a new member. */
   snapshotSent(lastIndex: number): void {
     this.probe(lastIndex);
     this.current = 'snapshot';
   }
 
-  /** As if it had been asked already, and the question lost: its next sign of life has it asked again. */
+  /**
+   * Enters the probe state as if a probe had been lost, so the next heartbeat response resends it.
+   */
   snapshotFinished(): void {
     if (this.current !== 'snapshot') return;
     this.probe(this.nextIndex - 1);
@@ -124,7 +131,9 @@ export class MemberLog {
     this.isQuiet = true;
   }
 
-  /** A message to it was lost. One append more goes out, and asks whether others were. */
+  /**
+   * Called when a message to the follower was lost. One probe finds out whether appends were too.
+   */
   unreachable(): void {
     if (this.current === 'replicate') this.probe(this.nextIndex - 1);
   }
@@ -133,7 +142,11 @@ export class MemberLog {
     this.isQuiet = true;
   }
 
-  /** It lives, but owes answers: what was sent may be lost. True at most once a tick, as a slow disk is no loss. */
+  /**
+   * Returns true if the follower is reachable but has not acknowledged an in-flight append for a
+   * tick, so the append may have been lost. Returns true at most once per tick, because the
+   * follower may just have a slow disk.
+   */
   takeDoubt(): boolean {
     const isInDoubt = this.isQuiet && this.current !== 'snapshot' && this.unanswered.length > 0;
     if (isInDoubt) this.isQuiet = false;

@@ -1,4 +1,4 @@
-// Majority arithmetic over a set of voters. Pure functions of what each voter said.
+// Pure functions that compute majority quorums over a set of voters.
 
 import type { MemberId } from './message.js';
 
@@ -9,8 +9,8 @@ export function majority(voterCount: number): number {
 }
 
 /**
- * The largest number that a majority of the voters has reached: with 5, 5, 3, 2, 2 it is 3.
- * No voters: 0, so that an empty membership never commits anything.
+ * Returns the highest index that a majority has reached: 3 for [5, 5, 3, 2, 2]. Returns 0 if there
+ * are no voters, so that an empty membership never commits anything.
  */
 export function quorumIndex(
   voters: readonly MemberId[],

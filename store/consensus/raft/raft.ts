@@ -1,16 +1,17 @@
-// Raft: the consensus algorithm as a pure state machine (Ongaro and Ousterhout 2014; Ongaro's dissertation), by which the
-// members of a cluster agree on one log. No I/O, clock or randomness of its own: tick() is the clock, every effect
-// leaves through takeReady().
+// The Raft consensus algorithm (Ongaro and Ousterhout 2014, and Ongaro's dissertation) as a pure
+// state machine. It has no I/O, clock or randomness of its own: tick() advances time, and all
+// output is returned by takeReady().
 //
-// The driver: after any input calls takeReady() until it gives undefined, and for each Ready, in order,
-// sends `send`, stores `save` as one unit, calls saved(ready), sends `sendAfterSave`, applies `apply`
-// (each conf-change entry through applyConfChange) and serves `reads`. It may take the next Ready while an
-// earlier one is still being saved; saves, saved() calls and sendAfterSave keep the order of the Readies.
+// After any input, the driver calls takeReady() until it returns undefined. For each Ready, it
+// sends `send`, persists `save` atomically, calls saved(ready), sends `sendAfterSave`, applies
+// `apply` (passing each conf-change entry to applyConfChange) and serves `reads`. It may take the
+// next Ready while an earlier one is being saved, but saves, saved() calls and `sendAfterSave` must
+// stay in Ready order.
 //
-// A membership change takes effect when applied, not when appended. Safe because a change is proposed only
-// after the one before was applied by the leader, so whoever holds the second knows (and stores, along with
-// it) that the first is committed, and nobody campaigns with a committed change unapplied.
-// Roles: follower.ts, candidate.ts, leader.ts. Effects: ready.ts. Data: message.ts.
+// A membership change takes effect when it is applied, not when it is appended. This is safe
+// because the leader proposes a change only after applying the previous one. A member that stores
+// the second change therefore also stores that the first is committed, and no member campaigns
+// while a committed change is unapplied.
 
 import assert from 'node:assert/strict';
 import { Candidate } from './candidate.js';
@@ -35,7 +36,7 @@ import type {
   StableLog,
 } from './message.js';
 
-/** The leader's view of another member, for status and metrics. */
+/** The leader's view of a follower, for status and metrics. */
 export interface MemberProgress {
   readonly member: MemberId;
   readonly match: number;
@@ -95,13 +96,13 @@ export class Raft {
     return this.core.membership;
   }
 
-  /** Ticks since the leader was heard, and at which this member stands for election. */
+  /** The ticks since the last message from the leader, and the randomized election timeout. */
   get patience(): { readonly elapsedTicks: number; readonly timeoutTicks: number } {
     const { electionElapsed, electionTimeoutTicks } = this.core;
     return { elapsedTicks: electionElapsed, timeoutTicks: electionTimeoutTicks };
   }
 
-  /** Empty unless leader. */
+  /** Returns an empty list unless this member is the leader. */
   progress(): readonly MemberProgress[] {
     if (!(this.current instanceof Leader)) return [];
     return [...this.current.replication.progress].map(([member, progress]) => ({
@@ -115,12 +116,14 @@ export class Raft {
     }));
   }
 
-  /** One unit of the driver's time; electionTicks and heartbeatTicks count these. */
+  /** Advances the logical clock by one tick, the unit of electionTicks and heartbeatTicks. */
   tick(): void {
     this.current.tick();
   }
 
-  /** Stands for election now instead of at the next timeout: how a single member starts at once. */
+  /**
+   * Starts an election without waiting for the timeout, so that a single member starts immediately.
+   */
   campaign(): void {
     if (this.current.name !== 'leader') this.startCampaign('pre-vote');
   }
@@ -136,7 +139,7 @@ export class Raft {
       this.giveUpUnapplied();
       return;
     }
-    // Somebody else won the election this candidate stood for (Raft §5.2).
+    // Another member won the election for this term (Raft §5.2).
     if (isFromLeader(message) && this.current instanceof Candidate) this.follow(core.term);
     this.current.step(message);
   }
@@ -146,13 +149,15 @@ export class Raft {
     return this.current.propose('normal', payload);
   }
 
-  /** While another change is under way, an empty entry takes this one's place in the log. */
+  /** If another change is pending, an empty entry is appended instead. */
   proposeConfChange(change: ConfChange): ProposalOutcome {
     if (!(this.current instanceof Leader)) return 'not-leader';
     return this.current.proposeConfChange(encodeConfChange(change));
   }
 
-  /** To be called for every conf-change entry given out in `apply`, in order. Gives the membership after it. */
+  /**
+   * Must be called for every conf-change entry in `apply`, in order. Returns the new membership.
+   */
   applyConfChange(change: ConfChange): Membership {
     const { core } = this;
     core.applyConfChange(change);
@@ -161,12 +166,18 @@ export class Raft {
     return core.membership;
   }
 
-  /** Comes back in a Ready's `reads` or `droppedReads`, unless the leader stays silent for good. */
+  /**
+   * Starts a ReadIndex request. The result appears in a later Ready's `reads` or `droppedReads`,
+   * unless the leader never responds.
+   */
   requestRead(id: bigint): void {
     this.current.requestRead(id);
   }
 
-  /** Asks that `to` lead; given up after an election timeout. Until then proposals are refused. */
+  /**
+   * Transfers leadership to `to`. Proposals are rejected until the transfer completes, or is
+   * aborted after an election timeout.
+   */
   transferLeader(to: MemberId): void {
     const { core } = this;
     if (this.current instanceof Leader) this.current.transfer(to);
@@ -174,19 +185,19 @@ export class Raft {
       core.sendNow(core.leader, { type: 'transfer-leader', transferee: to });
   }
 
-  /** The snapshot for `member` has arrived or is lost; until this is said nothing else is sent there. */
+  /** Reports that a snapshot transfer succeeded or failed. Appends to `member` pause until then. */
   reportSnapshot(member: MemberId): void {
     if (this.current instanceof Leader)
       this.current.replication.progress.get(member)?.snapshotFinished();
   }
 
-  /** A message to `member` was lost: stop streaming, find out where it is. */
+  /** Reports that a message to `member` was lost, which switches it from replicating to probing. */
   reportUnreachable(member: MemberId): void {
     if (this.current instanceof Leader)
       this.current.replication.progress.get(member)?.unreachable();
   }
 
-  /** As if so many ticks had passed without a leader. Nothing once there is one. */
+  /** Advances the election timer to `ticks`. It has no effect once a leader is known. */
   advanceElection(ticks: number): void {
     const { core } = this;
     if (this.current.name === 'follower' && core.leader === 0n)
@@ -197,7 +208,10 @@ export class Raft {
     return this.core.send.length > 0;
   }
 
-  /** What may leave at once of the next Ready, for a driver that still saves the last: heartbeats and their answers. */
+  /**
+   * Takes the messages that need no save, such as heartbeats and their responses, so that the
+   * driver can send them while the previous Ready is being saved.
+   */
   takeUrgent(): readonly Message[] {
     const { send } = this.core;
     this.core.send = [];
@@ -209,14 +223,17 @@ export class Raft {
     return this.handover.take(this.current);
   }
 
-  /** Everything in `ready.save` survives a crash from now on. A Ready without `save` needs no report. */
+  /** Reports that `ready.save` is durable. A Ready without `save` does not need to be reported. */
   saved(ready: Ready): void {
     if (!ready.save) return;
     this.handover.saved(ready);
     this.current.saved();
   }
 
-  /** A candidate may learn from another's request that a membership change is committed: that is applied first. */
+  /**
+   * A candidate can learn from a vote request that a membership change is committed. It then steps
+   * down, to apply the change first.
+   */
   private giveUpUnapplied(): void {
     if (this.current instanceof Candidate && !this.core.mayCampaign) this.follow(this.core.term);
   }
@@ -243,10 +260,13 @@ export class Raft {
 }
 
 function checkConfig(config: RaftConfig): void {
-  assert(config.id !== 0n, 'member id 0 means nobody');
+  assert(config.id !== 0n, 'member ID 0 is reserved');
   assert(
     config.heartbeatTicks > 0 && config.electionTicks > config.heartbeatTicks,
     'elections must be slower than heartbeats (Raft §5.6)',
   );
-  assert(config.inflightMessagesMax > 0 && config.appendBytesMax > 0, 'windows must let data pass');
+  assert(
+    config.inflightMessagesMax > 0 && config.appendBytesMax > 0,
+    'append limits must be positive',
+  );
 }

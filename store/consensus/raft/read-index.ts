@@ -1,6 +1,7 @@
-// The leader's side of linearizable reads (ReadIndex, dissertation §6.4): note the commit index, prove by a
-// round of heartbeats that nobody else leads, answer with the index. One round serves every read that came
-// in since the last; an answer to a later round confirms the earlier ones. Members' side: forwarded-read-index.ts.
+// The leader's side of ReadIndex (dissertation §6.4): record the commit index, confirm leadership
+// with a round of heartbeats, then return the index. One round serves all reads since the previous
+// round, and acknowledging a round also confirms the earlier ones. See forwarded-read-index.ts for
+// the follower's side.
 
 import { readsWaitingMax } from './forwarded-read-index.js';
 import { quorumIndex } from './quorum.js';
@@ -9,7 +10,7 @@ import type { MemberId } from './message.js';
 
 interface Read {
   readonly from: MemberId;
-  /** The driver's id for an own read, the asking member's context otherwise. */
+  /** The driver's ID for a local read, or the follower's context for a forwarded one. */
   readonly id: bigint;
 }
 
@@ -20,7 +21,7 @@ interface Round {
 }
 
 export class LeaderReads {
-  /** Number of the latest round; heartbeats carry it. */
+  /** The number of the latest round, which heartbeats carry. */
   round = 0;
   private readonly core: Core;
   private waiting: Read[] = [];
@@ -38,14 +39,14 @@ export class LeaderReads {
     } else if (from === this.core.id) {
       this.core.droppedReads.push(id);
     }
-    // Another member asks again, and its driver has a deadline.
+    // A forwarded read is dropped silently. The follower retries until its own deadline.
   }
 
-  /** True when a round of heartbeats has to go out. */
+  /** Returns true if a new round started and heartbeats must be sent. */
   startRound(): boolean {
     const { core } = this;
-    // Before an entry of the own term is committed the commit index may lag behind what an earlier
-    // leader has acknowledged (dissertation §6.4, step 1).
+    // Until an entry of the current term is committed, the commit index may lag behind what an
+    // earlier leader acknowledged (dissertation §6.4, step 1).
     const knowsCommit = core.log.term(core.log.commit) === core.term;
     if (this.waiting.length === 0 || !knowsCommit) return false;
     this.round++;
@@ -54,7 +55,9 @@ export class LeaderReads {
     return true;
   }
 
-  /** `answered` tells the latest round each member has answered. */
+  /**
+   * Completes the rounds that a quorum has acknowledged. `ackedRound` returns a member's latest.
+   */
   confirm(answered: (member: MemberId) => number): void {
     if (this.rounds.length === 0) return;
     const { id, membership } = this.core;
@@ -67,7 +70,9 @@ export class LeaderReads {
     }
   }
 
-  /** Leadership is over: own reads are dropped, other members ask the next leader. */
+  /**
+   * Called on losing leadership. Local reads are dropped, and followers retry with the next leader.
+   */
   drop(): void {
     for (const { reads } of [...this.rounds, { reads: this.waiting }])
       for (const read of reads)

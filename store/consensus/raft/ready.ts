@@ -1,18 +1,18 @@
-// Puts together what the driver has to do next (Ready), and takes in what it has saved.
-// Invariant: each effect is handed over once, saves in log order.
+// Builds each Ready for the driver and tracks which ones have been persisted. Every effect is
+// emitted exactly once, and saves are emitted in log order.
 
 import assert from 'node:assert/strict';
 import type { Core, RoleBehaviour } from './core.js';
 import type { HardState, Ready } from './message.js';
 
-/** Of committed entries given out in one Ready; more follow in the next. */
+/** Limits the committed entries in one Ready. The rest follow in the next. */
 const applyBytesMax = 8 << 20;
 
 type State = NonNullable<Ready['state']>;
 
 export class Handover {
   private readonly core: Core;
-  /** Readies with something to save, handed out and not yet reported. */
+  /** Readies with a `save` that were emitted but not yet reported as persisted. */
   private readonly saving: Ready[] = [];
   private lastHardState: HardState;
   private lastState: State;
@@ -27,7 +27,7 @@ export class Handover {
     const { core } = this;
     const apply = core.takeApplicable(applyBytesMax);
     role.givenOut(apply);
-    // Acting on a membership needs the durable knowledge that it is committed (raft.ts).
+    // The commit index must be persisted before a membership change takes effect. See raft.ts.
     const isMembershipNew = apply.some(
       ({ type, index }) => type === 'conf-change' && index > this.lastHardState.commit,
     );
@@ -54,8 +54,8 @@ export class Handover {
   }
 
   saved(ready: Ready): void {
-    // Not assert.equal, which would print the entries.
-    assert(this.saving.shift() === ready, 'saves are reported in the order they were handed out');
+    // assert.equal would print the entries on failure.
+    assert(this.saving.shift() === ready, 'saves are reported in the order they were emitted');
     const { core } = this;
     const hardState = ready.save?.hardState;
     if (hardState?.vote === core.id) core.ownVoteSavedIn = hardState.term;
@@ -71,7 +71,10 @@ export class Handover {
     return this.lastState;
   }
 
-  /** A commit index alone is rarely worth a write: it goes along with the next one, and can be learnt again. */
+  /**
+   * A change to the commit index alone is not saved unless `isCommitNeeded` is set. It is written
+   * with the next save, and can be relearned after a crash.
+   */
   private takeSave(isCommitNeeded: boolean): Ready['save'] {
     const { hardState, log } = this.core;
     const last = this.lastHardState;

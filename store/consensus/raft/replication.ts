@@ -1,8 +1,8 @@
-// How the leader brings the logs of the others to its own, and learns what a majority has (Raft §5.3, §5.4.2).
-// What is known of each member: progress.ts. The other side: follower.ts.
+// Replicates the leader's log to the followers and advances the commit index (Raft §5.3, §5.4.2).
 //
-// Nothing here waits for a particular message: appends may be lost, and the answer to any later heartbeat leads to a
-// question that shows what is missing. Only `match` counts for a commit, and it rests on promises about the disk.
+// Any message may be lost: a later heartbeat response triggers a probe that reveals what is
+// missing. Only `match` counts toward a commit, and it only covers entries that the follower has
+// persisted.
 
 import assert from 'node:assert/strict';
 import { CommittedEntryMissing } from './log.js';
@@ -14,7 +14,7 @@ import type { MemberId, Message } from './message.js';
 type AppendReply = Message & { type: 'append-reply' };
 
 export class Replication {
-  /** All members but the leader. */
+  /** The progress of every member except the leader. */
   readonly progress = new Map<MemberId, MemberLog>();
   private readonly core: Core;
 
@@ -23,11 +23,11 @@ export class Replication {
     for (const peer of core.peers) this.add(peer);
   }
 
-  /** The membership has changed. */
+  /** Updates `progress` after a membership change. */
   refresh(): void {
     const peers = new Set(this.core.peers);
     for (const member of this.progress.keys()) if (!peers.has(member)) this.progress.delete(member);
-    // Who has just come in had no chance to answer before the next quorum check.
+    // A new member counts as active, because it may not respond before the next CheckQuorum.
     for (const peer of peers) if (!this.progress.has(peer)) this.add(peer).isHeard = true;
   }
 
@@ -45,7 +45,9 @@ export class Replication {
     }
   }
 
-  /** A commit beyond what matches there could make it apply entries the leader does not have. */
+  /**
+   * Caps the commit index at `match`, so a follower never applies entries that the leader lacks.
+   */
   sendHeartbeats(readRound: number): void {
     for (const [id, member] of this.progress) {
       const commit = Math.min(member.match, this.core.log.commit);
@@ -67,7 +69,8 @@ export class Replication {
     if (!member) return;
     member.isHeard = true;
     if (!reply.rejected) {
-      // It has taken the entries from this leader, or they are committed: then a leader has them, too (§5.4.3).
+      // The acknowledged entries came from this leader or are committed, so the leader must have
+      // them (§5.4.3).
       if (reply.index > log.lastIndex) throw new CommittedEntryMissing(reply.index, log.lastIndex);
       member.accepted(reply.index, log.term(reply.index) !== undefined);
     } else if (member.isOpen(reply.index)) {
@@ -77,17 +80,20 @@ export class Replication {
     }
   }
 
-  /** Commits what a majority has on disk, if its last entry is of this term: that brings the rest along (§5.4.2). */
+  /**
+   * Commits the highest index that a quorum has persisted, if that entry is from the current term.
+   * Earlier entries are committed with it (§5.4.2).
+   */
   commitByQuorum(): boolean {
     const { id, log, membership, term } = this.core;
     const index = quorumIndex(membership.voters, (voter) =>
       voter === id ? log.stableIndex : (this.progress.get(voter)?.match ?? 0),
     );
-    assert(index <= log.lastIndex, 'only what the leader has can be committed');
+    assert(index <= log.lastIndex, 'the commit index stays within the log');
     return index > log.commit && log.term(index) === term && log.commitTo(index);
   }
 
-  /** Has a majority been heard of since the last call? */
+  /** Implements CheckQuorum: returns true if a quorum has responded since the last call. */
   takeQuorumActive(): boolean {
     const { id, membership } = this.core;
     const heard = membership.voters.filter(
@@ -104,23 +110,26 @@ export class Replication {
     return member;
   }
 
-  /** Sends what follows there, or with no bytes only the question whether the logs meet. Gives the last index it covers. */
+  /**
+   * Sends entries from `next`, or an empty probe if `maxBytes` is 0. Returns the last index
+   * covered.
+   */
   private sendAppend(to: MemberId, member: MemberLog, bytesMax: number): number {
     const { log } = this.core;
-    // The log has been cut meanwhile. Before a snapshot is sent, the member says where it is now.
+    // The entry was compacted. Probe the follower's current position before sending a snapshot.
     if (log.term(member.next - 1) === undefined) member.probe(log.lastIndex);
     const prevIndex = member.next - 1;
     const prevTerm = log.term(prevIndex);
-    assert(prevTerm !== undefined, 'an append follows an entry of the own log');
+    assert(prevTerm !== undefined, 'an append follows an entry in the log');
     const entries = bytesMax > 0 ? log.entries(member.next, log.lastIndex + 1, bytesMax) : [];
     this.core.sendNow(to, { type: 'append', prevIndex, prevTerm, entries, commit: log.commit });
     return prevIndex + entries.length;
   }
 
   /**
-   * The last place where the logs can meet, after a refusal. Up to the entry the member names it has no later term than
-   * that entry's, so own entries of later terms are not there: whole terms are skipped (end of §5.3). Undefined when the
-   * own log starts after that place.
+   * After a rejection, returns the last index at which the logs could match. The follower has no
+   * term above `hintTerm` up to its hint, so the leader skips its entries of later terms (end of
+   * §5.3). Returns undefined if that index has been compacted.
    */
   private meetingPoint(member: MemberLog, reply: AppendReply): number | undefined {
     const { log } = this.core;
@@ -131,7 +140,9 @@ export class Replication {
     );
   }
 
-  /** Its refusal has just shown that it is there, and that the log cannot help it (§7). */
+  /**
+   * Called after a rejection showed that the follower is alive and needs compacted entries (§7).
+   */
   private sendSnapshot(to: MemberId, member: MemberLog): void {
     const { log } = this.core;
     this.core.sendNow(to, { type: 'snapshot', snapshot: log.storedSnapshot() });

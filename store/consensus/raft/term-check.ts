@@ -1,4 +1,4 @@
-// What becomes of a message by its term (Raft §5.1), before anybody looks at what it says.
+// Decides from its term alone how an incoming message is handled (Raft §5.1).
 
 import { isUnderLease, isVoteRequest } from './votes.js';
 import type { Core } from './core.js';
@@ -13,17 +13,18 @@ export function receptionOf(core: Core, message: Message): Reception {
   return 'enter its term';
 }
 
-/** A pre-vote and a yes to it name the term of an election that may never be. */
+/** A pre-vote request or grant carries the term of an election that may never happen. */
 function isAboutLaterTerm(message: Message): boolean {
   return message.type === 'pre-vote' || (message.type === 'pre-vote-reply' && message.granted);
 }
 
 /**
- * Who acts in a term that is over is told the new one by any answer. Else a member whose term ran ahead while it was cut
- * off could stay alone for ever: it takes nothing from the leader, and nobody listens to it.
+ * Responds to a stale leader so that it learns the current term. Otherwise, a member whose term
+ * advanced during a partition could stay isolated forever: it would ignore the leader, and the
+ * others would ignore its vote requests.
  */
 function receptionOfOld(core: Core, message: Message): Reception {
-  // The answer to a pre-vote says no, with the own term.
+  // A stale pre-vote is processed, so that it gets a rejection with the current term.
   if (message.type === 'pre-vote') return 'take';
   if (isFromLeader(message))
     core.sendNow(message.from, { type: 'heartbeat-reply', readContext: 0n });

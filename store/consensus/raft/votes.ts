@@ -1,5 +1,5 @@
-// Who gets a vote (Raft §5.2, §5.4.1), who is only told whether it would (pre-vote, dissertation §9.6), and what members
-// learn about commits from one another meanwhile.
+// Handles vote (Raft §5.2, §5.4.1) and pre-vote (dissertation §9.6) requests. Vote messages also
+// carry the sender's commit index.
 
 import { noMember } from './message.js';
 import type { Core } from './core.js';
@@ -11,14 +11,17 @@ export function isVoteRequest(message: Message): message is VoteRequest {
   return message.type === 'vote' || message.type === 'pre-vote';
 }
 
-/** Who hears a leader leaves elections alone, but for one that this leader has asked for (dissertation §3.10, §4.2.3). */
+/**
+ * A member that recently heard from a leader ignores vote requests, except for a leadership
+ * transfer (dissertation §3.10, §4.2.3).
+ */
 export function isUnderLease(core: Core, { transfer }: VoteRequest): boolean {
   return !transfer && core.leader !== noMember && core.electionElapsed < core.config.electionTicks;
 }
 
 /**
- * Answers a request of any term; a vote's own term has been entered. Learners answer like voters: they may have been
- * promoted without knowing it yet.
+ * Responds to a vote or pre-vote request. For a real vote, the caller has already entered its term.
+ * Learners respond like voters, because they may have been promoted without knowing it.
  */
 export function answerVote(core: Core, request: VoteRequest): void {
   learnCommit(core, request);
@@ -45,8 +48,9 @@ export function knownCommit({ log }: Core): KnownCommit {
 }
 
 /**
- * Same index and term: then the log here is the sender's up to there (Log Matching, Raft §5.3), and as committed. Without
- * this an election can stand still over a membership change that only some know to be committed.
+ * Adopts the sender's commit index if the local log has the same term there (Log Matching, Raft
+ * §5.3). Without this, an election can stall on a membership change that only some members know to
+ * be committed.
  */
 export function learnCommit({ log }: Core, { commit, commitTerm }: KnownCommit): boolean {
   return commit > log.commit && log.matches(commit, commitTerm) && log.commitTo(commit);

@@ -1,14 +1,15 @@
-// SnapshotReceiver: takes in a snapshot from the leader and puts it in the place of the tables. The order on disk:
+// Receives a snapshot from the leader and replaces the backend with it, in this order:
 //
-//   1. rows are written to staged tables beside the current ones, checked, read ahead, and sealed: durable under the log index
-//   2. the core takes the snapshot; the log saves its mark (and forgets all entries)
-//   3. the sealed tables take the place of the current ones (one rename)
-//   4. the state machine goes on with them
+// 1. The data is written to a staging backend, verified, indexed and sealed, which makes it durable
+//    under its log index.
+// 2. The Raft core restores the snapshot, and the WAL saves its mark and discards all entries.
+// 3. The sealed backend replaces the current one with a single rename.
+// 4. The state machine switches to it.
 //
-// The rule after a crash (openTables): sealed tables count if, and only if, the log's mark is at their index while the
-// current tables are behind it. A crash before 2 leaves a member that never heard of the snapshot; one between 2 and 3 is
-// finished at the next start; after 3 nothing is left to do. Between 2 and 3 the log has no entries for the old tables, and
-// no later mark can have been saved: the driver waits for step 4 before it goes on.
+// After a crash, openBackend uses a sealed backend if and only if the WAL's mark is at its index
+// and the current backend is older. A crash before step 2 discards the snapshot, and a crash
+// between steps 2 and 3 is completed at the next start. No later mark can be saved in between,
+// because the driver waits for step 4.
 import assert from 'node:assert/strict';
 import type { StateMachine } from '../../state/state-machine.js';
 import { readApplied } from '../../state/state.js';
@@ -21,27 +22,27 @@ import { snapshotRows } from './stream.js';
 import type { TablesHome } from '../backend-storage.js';
 import type { SnapshotMessage } from '../transport.js';
 
-/** A sealed snapshot the core is to be told of. */
+/** A received snapshot that is waiting to be passed to the Raft core. */
 export interface Arrival {
   readonly message: SnapshotMessage;
   /**
-   * What its rows hold, read ahead: then the state machine takes them over within one turn. Undefined: it was not even read,
-   * being old. The core will have no use for it, and tells the leader how far this member is.
+   * The snapshot's preloaded index, which lets the state machine switch synchronously. Undefined if
+   * the snapshot was stale and was not read. The core then only responds with its position.
    */
   readonly stored: StoredKeys | undefined;
   readonly installed: () => void;
   readonly failed: (error: unknown) => void;
 }
 
-/** Nothing is wrong: there is no use for a snapshot now. */
+/** The snapshot is not needed or cannot be accepted now. This does not indicate a fault. */
 export class SnapshotNotTaken extends Error {
   constructor(why: string) {
     super(why);
-    this.name = 'SnapshotNotTaken';
+    this.name = 'SnapshotRejectedError';
   }
 }
 
-/** Every commit waits for the disk, so they are few and big. */
+/** Every commit waits for an fsync, so commits are large. */
 const commitBytes = 4 << 20;
 
 export class SnapshotReceiver {
@@ -52,16 +53,19 @@ export class SnapshotReceiver {
   #isClosed = false;
   #arrival: Arrival | undefined;
 
-  /** @param wake called when an arrival waits */
+  /** @param wake called when a received snapshot is ready for the driver. */
   constructor(home: TablesHome, machine: StateMachine, wake: () => void) {
     this.#home = home;
     this.#machine = machine;
     this.#wake = wake;
   }
 
-  /** Resolves when the snapshot is installed. Rejects when it is not wanted, damaged, or another one is on its way. */
+  /**
+   * Resolves when the snapshot is installed. Rejects if it is not needed or is corrupt, or if
+   * another one is being received.
+   */
   async receive(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    if (this.#isBusy || this.#isClosed) throw new SnapshotNotTaken('no snapshot can be taken now');
+    if (this.#isBusy || this.#isClosed) throw new SnapshotNotTaken('cannot receive a snapshot now');
     this.#isBusy = true;
     try {
       const isOld = message.snapshot.index <= this.#machine.appliedIndex;
@@ -79,30 +83,35 @@ export class SnapshotReceiver {
     }
   }
 
-  /** For the driver: what the core is to be told of, once. */
+  /** Returns the received snapshot to the driver, at most once. */
   take(): Arrival | undefined {
     const arrival = this.#arrival;
     this.#arrival = undefined;
     return arrival;
   }
 
-  /** The core has no use for it: it has all that, or another leader. */
+  /**
+   * Called when the core ignores the snapshot, because it has that data or follows another leader.
+   */
   refuse(arrival: Arrival): void {
-    arrival.failed(new SnapshotNotTaken('the snapshot is not wanted'));
+    arrival.failed(new SnapshotNotTaken('the snapshot is not needed'));
   }
 
-  /** The log's mark is saved. Errors are fatal: the next start finishes it. */
+  /**
+   * Called after the WAL has saved the mark. Errors are fatal; the next start completes the
+   * install.
+   */
   async install(arrival: Arrival): Promise<void> {
-    assert(arrival.stored, 'the core takes nothing that is applied already');
+    assert(arrival.stored, 'Raft never restores a stale snapshot');
     const tables = await this.#home.adopt();
-    // Closed in its own time: whoever reads the old tables for a backup may finish.
+    // The old backend closes in the background, so that a running backup can finish.
     this.#machine.install(tables, arrival.stored).catch(() => undefined);
     arrival.installed();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.take()?.failed(new SnapshotNotTaken('the member stops'));
+    this.take()?.failed(new SnapshotNotTaken('the member is stopping'));
   }
 
   async #stage(mark: SnapshotMark, chunks: AsyncIterable<Uint8Array>): Promise<StoredKeys> {
@@ -114,7 +123,7 @@ export class SnapshotReceiver {
     let waiting: TableWrite[] = [];
     let bytes = 0;
     for await (const rows of snapshotRows(chunks)) {
-      if (this.#isClosed) throw new SnapshotNotTaken('the member stops');
+      if (this.#isClosed) throw new SnapshotNotTaken('the member is stopping');
       waiting.push(...rows);
       for (const { key, value } of rows) bytes += key.length + (value?.length ?? 0);
       if (bytes < commitBytes) continue;
@@ -125,14 +134,14 @@ export class SnapshotReceiver {
     await commit(waiting);
     const { index, term } = readApplied(staged);
     if (index !== mark.index || term !== mark.term)
-      throw new Error('the snapshot is not the one it is said to be');
+      throw new Error('the snapshot data does not match its index and term');
     const stored = await this.#machine.readAhead(staged);
     await this.#home.seal(index);
     return stored;
   }
 }
 
-/** The tables to start with: see the rule above. */
+/** Opens the backend at startup, completing or discarding an interrupted snapshot install. */
 export async function openTables(home: TablesHome, mark: SnapshotMark): Promise<Tables> {
   const tables = await home.open();
   const { index } = readApplied(tables);

@@ -1,15 +1,15 @@
-// When a snapshot that failed is sent again. It is sent whole each time, and who has no room for it has none a moment later: each failure in
-// a row doubles the wait. A member that only restarted hardly waits.
+// Exponential backoff for failed snapshot transfers. Each attempt resends the whole snapshot, and a
+// cause such as a full disk persists. The first delay is short, for a follower that only restarted.
 import type { MemberId } from '../raft/message.js';
 
 const firstMs = 500;
 const longestMs = 30_000;
 
 export class SnapshotRetries {
-  /** Of the next failure. */
+  /** The delay to use after each member's next failure. */
   readonly #waitsMs = new Map<MemberId, number>();
 
-  /** How long to wait now. */
+  /** Records a failure and returns the delay before the next attempt. */
   failed(member: MemberId): number {
     const waitMs = this.#waitsMs.get(member) ?? firstMs;
     this.#waitsMs.set(member, Math.min(2 * waitMs, longestMs));

@@ -1,8 +1,8 @@
-// The bytes of a snapshot on its way between members: rows of all tables in chunks of whole rows, and a last chunk that says
-// how many rows there were and what they sum up to.
+// The wire format of a snapshot between members. Each chunk holds complete bucket entries, and a
+// final chunk holds the entry count and a checksum.
 //
-//   row:  u8 table | u32 key bytes | u32 value bytes | key | value
-//   end:  u8 255 | f64 rows | u32 CRC-32 of all chunks before
+//   entry:    u8 bucket | u32 key length | u32 value length | key | value
+//   trailer:  u8 255 | f64 entry count | u32 CRC-32 of all earlier chunks
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
 import {
@@ -16,7 +16,7 @@ const rowHeadBytes = 9;
 const endBytes = 13;
 const endMark = 255;
 
-/** Reads on only when the next chunk is pulled. The caller closes the view when this has ended. */
+/** Reads each chunk on demand. The caller must close the view afterwards. */
 // eslint-disable-next-line @typescript-eslint/require-await -- pulled by transports, which wait between chunks
 export async function* snapshotChunks(
   view: TablesView,
@@ -46,7 +46,7 @@ export async function* snapshotChunks(
 interface Page {
   readonly bytes: Uint8Array;
   readonly rowCount: number;
-  /** Where the next page of the table starts. */
+  /** The key at which the bucket's next page starts. */
   readonly next: Uint8Array | undefined;
 }
 
@@ -67,7 +67,7 @@ function readPage(
     head[0] = number;
     head.writeUInt32LE(key.length, 1);
     head.writeUInt32LE(value.length, 5);
-    // Copies: what a scan gives is good until its next step.
+    // Copy the bytes, because a scan's results are valid only until its next step.
     parts.push(head, Uint8Array.from(key), Uint8Array.from(value));
     bytes += rowHeadBytes + key.length + value.length;
     rowCount++;
@@ -75,7 +75,7 @@ function readPage(
   return { bytes: Buffer.concat(parts, bytes), rowCount, next: undefined };
 }
 
-/** Gives the rows of each chunk. Throws when anything is missing, too much or changed. */
+/** Yields the entries of each chunk. Throws if the stream is truncated, too long or corrupt. */
 export async function* snapshotRows(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<readonly TableWrite[], undefined> {

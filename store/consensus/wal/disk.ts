@@ -1,6 +1,6 @@
-// LogDisk: the few file operations the write-ahead log needs, in one folder. The simulation brings its own
-// (seeded crashes and torn writes); nodeDisk is the real one. Everything but the data sync is synchronous:
-// a log write is one pwrite into the page cache.
+// The file operations that the WAL needs, within one directory. `nodeDisk` is the real
+// implementation; the simulation provides one with seeded crashes and torn writes. Everything
+// except fdatasync is synchronous, because a WAL write is a single pwrite to the page cache.
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -9,33 +9,35 @@ import { syncPath } from '../../../runtime/sync-path.js';
 
 export interface LogFile {
   readonly sizeBytes: number;
-  /** Fewer bytes than asked only at the end of the file. */
+  /** Returns fewer than `length` bytes only at the end of the file. */
   read(offset: number, length: number): Uint8Array;
   write(offset: number, bytes: Uint8Array): void;
-  /** Cuts the file to `length` bytes and extends it again to its old size, so the rest reads as zeros. */
+  /** Truncates the file at `offset` and extends it to its old size, so the rest reads as zeros. */
   zeroFrom(offset: number): void;
-  /** fdatasync. A rejection is final: the kernel may have dropped the dirty pages (invariant 9 of the durability rules). */
+  /**
+   * Calls fdatasync. A failure must not be retried: the kernel may have dropped the dirty pages.
+   */
   sync(): Promise<void>;
   syncNow(): void;
   close(): void;
 }
 
 export interface LogDisk {
-  /** Path shown in errors. */
+  /** Returns the path to use in error messages. */
   path(name: string): string;
   list(): string[];
-  /** A new file of `sizeBytes` zeros (sparse: blocks are taken as they are written, without changing the size). */
+  /** Creates a sparse, zero-filled file of `sizeBytes`, so that writes do not change its size. */
   create(name: string, sizeBytes: number): LogFile;
   open(name: string): LogFile;
   rename(from: string, to: string): void;
   remove(name: string): void;
-  /** Makes creations, renames and removals durable. */
+  /** Makes file creations, renames and removals durable. */
   syncFolder(): void;
-  /** 32 bits that nobody can guess who writes to the log. */
+  /** Returns 32 random bits that clients cannot predict. */
   draw(): number;
 }
 
-/** Runs a sync, and may look at the time before and after. */
+/** Wraps each fdatasync, for example to measure its duration. */
 type Around = (sync: () => Promise<void>) => Promise<void>;
 
 class NodeFile implements LogFile {
@@ -98,7 +100,7 @@ class NodeFile implements LogFile {
   }
 }
 
-/** The real disk: files in `folder`, which is made (durably) when missing. */
+/** Returns a disk backed by files in `dir`, which is created durably if it is missing. */
 export function nodeDisk(folder: string, around: Around = (sync) => sync()): LogDisk {
   if (fs.mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined) {
     syncPath(join(folder, '..'));

@@ -1,14 +1,16 @@
-// Frames: what one write + one fdatasync put into a segment. A frame is whole or it never happened.
+// WAL frames. A frame is the data of one write and fdatasync, and is recovered either completely or
+// not at all.
 //
-//   u32 payload length | u32 sequence | u32 payload crc | u32 header crc | payload, padded to 16 bytes
+//   u32 payload length | u32 sequence | u32 payload crc | u32 header crc | padded payload
 //
-// Headers are 16 bytes at 16-byte offsets, so a disk sector (512 bytes, written whole or not at all) never
-// splits one. Frame n+1 is written only after frame n is durable, hence the rule of `scanFrames`:
-// a bad frame with a later good one behind it is corruption; a bad last frame is a write the crash
-// cut off, but only if part of it is missing (a sector of zeros), else it is corruption, too.
+// Headers are 16 bytes long and 16-byte aligned, so they never span a disk sector (512 bytes,
+// written atomically). Frame n+1 is written only after frame n is durable. Recovery therefore
+// treats an invalid frame that is followed by a valid one as corruption. An invalid last frame is a
+// torn write only if part of it is missing (a sector of zeros); otherwise it is corruption too.
 //
-// What clients write lies between headers and must not pass for one, or a write that was cut off would look like corruption:
-// each file draws a seed for the checksums of its headers and names it in its first frame, which holds nothing of clients.
+// Client data in a payload must never pass for a header, or a torn write could look like
+// corruption. Each file therefore has a random seed for its header checksums. The seed is stored in
+// the first frame, which contains no client data.
 import { Buffer } from 'node:buffer';
 import { crc32 } from 'node:zlib';
 import type { LogFile } from './disk.js';
@@ -18,23 +20,23 @@ const headerBytes = 16;
 const sectorBytes = 512;
 const scanChunkBytes = 1 << 20;
 
-/** The file holds something no crash can leave behind. The store must not start on it. */
+/** The WAL has damage that a crash cannot explain. The store must not start from it. */
 export class LogCorruption extends Error {
   readonly file: string;
   readonly offset: number;
 
   constructor(file: string, offset: number, what: string) {
     super(`write-ahead log ${file} is corrupt at offset ${offset}: ${what}`);
-    this.name = 'LogCorruption';
+    this.name = 'WalCorruptionError';
     this.file = file;
     this.offset = offset;
   }
 }
 
-/** Of a file's first frame, and of all frames of files that name no other (written before there were seeds). */
+/** The seed of a file's first frame, and of all frames in files that predate per-file seeds. */
 export const openSeed = 0x57414c31;
 
-/** @param draw 32 bits that nobody can guess */
+/** @param random returns 32 unpredictable bits. */
 export function drawSeed(draw: () => number): number {
   const seed = draw() >>> 0;
   // Sixteen zero bytes must not be a valid header.
@@ -80,20 +82,21 @@ function readHeader(bytes: Uint8Array, seed: number): Header | undefined {
 }
 
 export interface ScanEnd {
-  /** Where the next frame goes. */
+  /** The offset at which the next frame will be written. */
   readonly offset: number;
-  /** Where the last whole one is. */
+  /** The offset of the last valid frame. */
   readonly lastFrame: number;
   readonly nextSequence: number;
-  /** A cut-off write was found behind `offset`; its bytes must be zeroed before writing on. */
+  /** True if a torn write follows `offset`. It must be zeroed before appending. */
   readonly torn: boolean;
   readonly seed: number;
 }
 
 /**
- * Calls `each` with every whole frame's payload, in order. Throws LogCorruption (see above).
- * @param firstSequence the sequence the file's first frame must have
- * @param each gives the seed of the frames behind, where the payload names one
+ * Calls `onFrame` with the payload of every valid frame, in order.
+ * @param firstSequence the expected sequence number of the file's first frame.
+ * @param onFrame returns the seed of the following frames, if the payload contains one.
+ * @throws WalCorruptionError if the damage is not a torn write.
  */
 export function scanFrames(
   file: LogFile,
@@ -122,7 +125,7 @@ export function scanFrames(
   return { offset, lastFrame, nextSequence: sequence, torn, seed };
 }
 
-/** The payload of the file's first frame, if that frame is whole. */
+/** Returns the payload of the file's first frame, or undefined if that frame is invalid. */
 export function readFirstFrame(file: LogFile, sequence: number): Uint8Array | undefined {
   const header = readHeader(file.read(0, headerBytes), openSeed);
   if (header?.sequence !== sequence >>> 0) return undefined;
@@ -131,14 +134,14 @@ export function readFirstFrame(file: LogFile, sequence: number): Uint8Array | un
   return crc32(payload, header.sequence) === header.crc ? payload : undefined;
 }
 
-/** The frame that would come next. */
+/** The position, sequence number and seed that the next frame would have. */
 interface NextFrame {
   readonly offset: number;
   readonly sequence: number;
   readonly seed: number;
 }
 
-/** True: something lies behind the end that a crash can explain. Throws when none can. */
+/** Returns true if a torn write follows the last valid frame. Throws on any other damage. */
 function checkTail(file: LogFile, path: string, next: NextFrame): boolean {
   const { offset: end, sequence, seed } = next;
   const header = readHeader(file.read(end, headerBytes), seed);
@@ -147,7 +150,7 @@ function checkTail(file: LogFile, path: string, next: NextFrame): boolean {
     throw new LogCorruption(
       path,
       end,
-      `the frame is damaged, but a later one is whole at ${tail.laterFrame}`,
+      `the frame is damaged, but a later one is intact at ${tail.laterFrame}`,
     );
   }
   if (header?.sequence === sequence >>> 0) {
@@ -165,11 +168,13 @@ function checkTail(file: LogFile, path: string, next: NextFrame): boolean {
 
 interface Tail {
   readonly isZero: boolean;
-  /** Offset of a good header with a sequence beyond the one expected. */
+  /** The offset of a valid header whose sequence number is later than the expected one. */
   readonly laterFrame: number | undefined;
 }
 
-/** One pass over what lies behind the last whole frame; nearly always zeros, which memcmp crosses quickly. */
+/**
+ * Scans the bytes after the last valid frame. They are usually zeros, which memcmp skips quickly.
+ */
 function scanTail(file: LogFile, next: NextFrame): Tail {
   const zeros = Buffer.alloc(scanChunkBytes);
   let isZero = true;
@@ -183,7 +188,10 @@ function scanTail(file: LogFile, next: NextFrame): Tail {
   return { isZero, laterFrame: undefined };
 }
 
-/** `framesMax`: more do not fit into the file, so a sequence further on is chance. */
+/**
+ * Finds a header with a later sequence number. The file cannot hold more than `maxFrames` frames,
+ * so a header that is further ahead is a checksum collision.
+ */
 function findLaterFrame(
   chunk: Uint8Array,
   { sequence, seed }: NextFrame,
@@ -191,7 +199,7 @@ function findLaterFrame(
 ): number | undefined {
   const words = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
   for (let at = 0; at + headerBytes <= words.length; at += frameAlignment) {
-    if (words.readUInt32LE(at + 12) === 0) continue; // a quick way over zeros
+    if (words.readUInt32LE(at + 12) === 0) continue; // Fast path for zeros.
     const header = readHeader(words.subarray(at, at + headerBytes), seed);
     const ahead = header ? (header.sequence - sequence) | 0 : 0;
     if (ahead > 0 && ahead <= framesMax) return at;
@@ -199,7 +207,7 @@ function findLaterFrame(
   return undefined;
 }
 
-/** A disk sector (by file offset) inside the frame that was never written. */
+/** Returns true if a disk sector within the frame is all zeros, as if it was never written. */
 function hasZeroSector(frame: Uint8Array, offset: number): boolean {
   let start = 0;
   while (start < frame.length) {
@@ -210,7 +218,7 @@ function hasZeroSector(frame: Uint8Array, offset: number): boolean {
   return false;
 }
 
-/** Reads a file forward through a large chunk, so small frames do not cost a system call each. */
+/** Buffers sequential reads, so that small frames do not each need a system call. */
 class Window {
   readonly #file: LogFile;
   #base = 0;

@@ -1,8 +1,9 @@
-// Records: what a frame's payload is made of. Little-endian, one byte of type, fixed fields, then bytes.
+// Encodes the records in a WAL frame's payload. A record is a type byte, fixed-size little-endian
+// fields, and any variable-length data.
 import { Buffer } from 'node:buffer';
 import type { Entry, HardState, Membership, SnapshotMark } from '../raft/message.js';
 
-/** Who wrote this log; checked at start so that a log never runs under another identity. */
+/** The member that owns a WAL. It is checked at startup, so a WAL is never used by another one. */
 export interface LogIdentity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -13,7 +14,7 @@ export type LogRecord =
   | { readonly type: 'hard-state'; readonly hardState: HardState }
   | { readonly type: 'mark'; readonly mark: SnapshotMark }
   | { readonly type: 'entry'; readonly entry: Entry }
-  /** See frame.ts. */
+  /** The seed of the segment's header checksums. See frame.ts. */
   | { readonly type: 'seed'; readonly seed: number };
 
 const code = { identity: 1, 'hard-state': 2, mark: 3, entry: 4, seed: 5 } as const;
@@ -71,7 +72,10 @@ function encodeMark(mark: SnapshotMark): Uint8Array {
   return bytes;
 }
 
-/** Splits a frame's payload. The checksum was right, so an unknown shape is a newer program's log: an error. */
+/**
+ * Decodes a frame's payload. Its checksum was valid, so an unknown record type means that a newer
+ * version wrote it, which is an error.
+ */
 export function decodeRecords(payload: Uint8Array): LogRecord[] {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
   const records: LogRecord[] = [];
@@ -113,7 +117,7 @@ export function decodeRecords(payload: Uint8Array): LogRecord[] {
       at += 5;
     } else {
       throw new Error(
-        `unknown write-ahead log record type ${String(type)}: a newer version has written to this folder`,
+        `unknown write-ahead log record type ${String(type)}: a newer version has written to this data directory`,
       );
     }
   }
@@ -135,7 +139,7 @@ function decodeMark(bytes: Buffer, at: number): { mark: SnapshotMark; end: numbe
   };
 }
 
-// Safe integers as two 32-bit halves: several times faster than a bigint round trip.
+// Writing a safe integer as two 32-bit halves is several times faster than converting to bigint.
 function writeSafe(bytes: Buffer, value: number, at: number): void {
   bytes.writeUInt32LE(value >>> 0, at);
   bytes.writeUInt32LE(Math.floor(value / 0x1_0000_0000), at + 4);

@@ -1,6 +1,7 @@
-// Segments: the files of the write-ahead log. They are only written, and read once at the start. One is named
-// `<sequence of its first frame>-<next entry index>.wal` (hex) and opens with a head: who wrote it, the hard state and the
-// mark (wal.ts), so every file before it whose entries the mark covers can go.
+// Manages the WAL's segment files, which are read only at startup. A segment is named `<first frame
+// sequence>-<next entry index>.wal`, in hex. It starts with a header frame that holds the identity,
+// HardState and snapshot mark, so earlier segments can be deleted once the mark covers their
+// entries.
 import assert from 'node:assert/strict';
 import type { LogDisk, LogFile } from './disk.js';
 import {
@@ -17,7 +18,7 @@ import { decodeRecords, encodeRecord, type LogRecord } from './record.js';
 
 interface Segment {
   readonly name: string;
-  /** Highest entry index this file or any before it holds. */
+  /** The highest entry index in this segment or any earlier one. */
   lastIndex: number;
 }
 
@@ -28,7 +29,7 @@ export class Segments {
   #file: LogFile | undefined;
   #offset = 0;
   #sequence = 1;
-  /** Of the open file. */
+  /** The checksum seed of the open segment. */
   #seed = openSeed;
 
   constructor(disk: LogDisk, segmentBytes: number) {
@@ -36,20 +37,25 @@ export class Segments {
     this.#segmentBytes = segmentBytes;
   }
 
-  /** The head of the newest file; undefined: there is none. Throws LogCorruption. */
+  /**
+   * Returns the header of the newest segment, or undefined if there are no segments.
+   * @throws WalCorruptionError if the header is damaged.
+   */
   newestHead(): readonly LogRecord[] | undefined {
     const name = this.#names().at(-1);
     if (name === undefined) return undefined;
     const file = this.#disk.open(name);
     const head = readFirstFrame(file, sequenceOf(name));
     file.close();
-    if (!head) throw new LogCorruption(this.#disk.path(name), 0, 'the head is missing or damaged');
+    if (!head)
+      throw new LogCorruption(this.#disk.path(name), 0, 'the segment header is missing or damaged');
     return decodeRecords(head);
   }
 
   /**
-   * Calls `each` with the records of every frame, in order, and cuts off a torn tail. Throws LogCorruption.
-   * @param each gives the index of the last entry after them
+   * Calls `onFrame` with the records of every frame, in order, and truncates a torn tail.
+   * @param onFrame returns the log's last index after those records.
+   * @throws WalCorruptionError if a segment is damaged or missing.
    */
   read(each: (records: readonly LogRecord[], isHead: boolean, path: string) => number): void {
     const names = this.#names();
@@ -66,22 +72,24 @@ export class Segments {
         segment.lastIndex = each(records, isHead, path);
         return isHead ? records.find((record) => record.type === 'seed')?.seed : undefined;
       });
-      // A segment gets its name only after its head is durable.
-      if (end.offset === 0) throw new LogCorruption(path, 0, 'the head is missing or damaged');
+      // A segment is renamed into place only after its header is durable.
+      if (end.offset === 0)
+        throw new LogCorruption(path, 0, 'the segment header is missing or damaged');
       this.#segments.push(segment);
       this.#sequence = end.nextSequence;
       if (at < names.length - 1) {
         if (end.torn)
-          throw new LogCorruption(path, end.offset, 'only the last file may be cut off');
+          throw new LogCorruption(path, end.offset, 'only the last segment may have a torn write');
         file.close();
       } else this.#goOn(file, end);
     });
   }
 
   /**
-   * Writes the records as one frame; resolved = they survive a crash. Gives true when that began a new file.
-   * @param lastIndex of the log with them
-   * @param head of a new file
+   * Writes the records as one frame and waits until they are durable.
+   * @param lastIndex the log's last index, including these records.
+   * @param header the header to write if a new segment is needed.
+   * @returns true if a new segment was started.
    */
   async append(
     records: readonly LogRecord[],
@@ -100,7 +108,7 @@ export class Segments {
     return isFull;
   }
 
-  /** Removes the files whose entries are all at or below `index`. */
+  /** Deletes the segments whose entries are all at or below `index`. */
   dropCovered(index: number): void {
     while (this.#segments.length > 1 && (this.#segments[0]?.lastIndex ?? 0) <= index) {
       const segment = this.#segments.shift();
@@ -117,13 +125,13 @@ export class Segments {
     return this.#disk.list().filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name));
   }
 
-  /** Writes on in the last file. */
+  /** Prepares the last segment for appending. */
   #goOn(file: LogFile, end: ScanEnd): void {
     if (end.torn) file.zeroFrom(end.offset);
     makeDurable(this.#disk, file, end);
     this.#offset = end.offset;
     this.#seed = end.seed;
-    // A file of before there were seeds takes no more: the next save opens another.
+    // Do not append to a segment that predates per-file seeds. The next save starts a new one.
     if (end.seed === openSeed) file.close();
     else this.#file = file;
   }
@@ -136,7 +144,10 @@ export class Segments {
     this.#sequence++;
   }
 
-  /** Opens the next file: written under another name and renamed when durable, so a half-made one never counts. */
+  /**
+   * Starts a new segment. It is created under a temporary name and renamed once its header is
+   * durable, so recovery never sees a partial one.
+   */
   #roll(payloadBytes: number, lastIndex: number, head: readonly LogRecord[]): void {
     const disk = this.#disk;
     const seed = drawSeed(() => disk.draw());
@@ -158,9 +169,10 @@ export class Segments {
 }
 
 /**
- * What was read may be in the page cache alone: the process before this one may have died between a write and its sync, or
- * by a sync that failed, after which the system takes the pages for written. Nothing may be promised on it before the disk
- * has it. Only the last frame can be such, as each waits for the one before.
+ * Rewrites and fsyncs the last frame, which may exist only in the page cache. The previous process
+ * may have died between the write and its fsync, or its fsync may have failed, which marks the
+ * pages as clean. Nothing may be acknowledged until that frame is on disk. Earlier frames are
+ * durable, because each write waits for the previous one.
  */
 function makeDurable(disk: LogDisk, file: LogFile, end: ScanEnd): void {
   file.write(end.lastFrame, file.read(end.lastFrame, end.offset - end.lastFrame));

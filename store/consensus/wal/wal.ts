@@ -1,6 +1,6 @@
-// RaftLog: the durable Raft log. Entries since the last mark are also in memory, so the core's reads are synchronous; the
-// files (segments.ts) are only written, and read once at start. Without a disk (in-memory mode) the same code keeps only the
-// memory half.
+// The durable Raft log (WAL). Entries after the last snapshot mark are also held in memory, so the
+// Raft core can read them synchronously. The segment files are read only at startup. Without a
+// disk, only the in-memory log is kept.
 import assert from 'node:assert/strict';
 import type { Entry, HardState, SnapshotMark, StableLog } from '../raft/message.js';
 import type { LogDisk } from './disk.js';
@@ -8,9 +8,12 @@ import type { LogIdentity, LogRecord } from './record.js';
 import { Segments } from './segments.js';
 
 export interface RaftLogOptions {
-  /** Of a new log. One that is there goes on under the identity it was begun with. */
+  /** The identity for a new WAL. An existing WAL keeps the identity that it was created with. */
   readonly identity: LogIdentity;
-  /** Where a new log starts: index 1, term 1 with the founding members, or index 0, term 0 without any. */
+  /**
+   * Where a new WAL starts: index 1 and term 1 with the initial members when bootstrapping, or
+   * index 0 and term 0 with no members when joining.
+   */
   readonly start: SnapshotMark;
   readonly segmentBytes?: number;
 }
@@ -29,13 +32,16 @@ export class RaftLog implements StableLog {
   #identity: LogIdentity;
   #mark: SnapshotMark;
   #hardState = emptyHardState;
-  /** #entries[i].index === #mark.index + 1 + i, always. */
+  /** Invariant: #entries[i].index === #mark.index + 1 + i. */
   #entries: Entry[] = [];
-  /** Their data, together. */
+  /** The total size of the data in #entries. */
   #entriesBytes = 0;
   #isNew = true;
 
-  /** Reads what is there; cuts off a torn tail. Throws LogCorruption, or an Error when several members wrote it. */
+  /**
+   * Replays the existing WAL and truncates a torn tail.
+   * @throws WalCorruptionError, or an Error if the segments belong to different members.
+   */
   constructor(disk: LogDisk | undefined, options: RaftLogOptions) {
     this.#identity = options.identity;
     this.#mark = options.start;
@@ -45,7 +51,7 @@ export class RaftLog implements StableLog {
     this.#replay(this.#segments);
   }
 
-  /** No log was found: this is the member's first start. */
+  /** True if no WAL was found, so this is the member's first start. */
   get isNew(): boolean {
     return this.#isNew;
   }
@@ -83,7 +89,7 @@ export class RaftLog implements StableLog {
     return this.#entries.slice(start, end);
   }
 
-  /** Bytes of the entries in memory. */
+  /** The total data size of the entries in memory. */
   get entriesBytes(): number {
     return this.#entriesBytes;
   }
@@ -93,12 +99,13 @@ export class RaftLog implements StableLog {
   }
 
   /**
-   * Writes the batch as one frame; resolved = it survives a crash. Calls must not overlap.
-   * Rejects when the disk fails: the member must stop then, the state of the file is unknown.
+   * Writes the batch as one frame and resolves when it is durable. Calls must not overlap. If it
+   * rejects, the state of the file is unknown and the member must stop.
    */
   async save(batch: SaveBatch): Promise<void> {
-    // Of before this save, as the head may survive a crash that the save does not survive: a new commit index would point
-    // behind the end of the log, and a snapshot's mark would keep entries that the snapshot replaces.
+    // A new segment's header must hold the state from before this save, because it can survive a
+    // crash that the save does not. A new commit index would point past the end of the log, and a
+    // new snapshot mark would retain entries that the snapshot replaces.
     const head: readonly LogRecord[] = [
       { type: 'identity', identity: this.#identity },
       { type: 'mark', mark: this.#mark },
@@ -110,7 +117,10 @@ export class RaftLog implements StableLog {
     if (isRolled) this.#segments.dropCovered(this.#mark.index);
   }
 
-  /** Entries up to `index` are in the state machine for good: forget them here, and their files at the next roll. */
+  /**
+   * Discards the entries up to `mark`, which must be durable in the backend. Their segment files
+   * are deleted at the next roll.
+   */
   compactTo(mark: SnapshotMark): void {
     if (mark.index <= this.#mark.index) return;
     assert.ok(mark.index <= this.lastIndex, 'only entries that exist are compacted');
@@ -121,7 +131,10 @@ export class RaftLog implements StableLog {
     this.#mark = mark;
   }
 
-  /** The highest index <= `limit` that leaves about `entries` entries or `bytes` bytes of tail below `limit`. */
+  /**
+   * Returns the index to compact to in order to retain a tail, ending at `limit`, of at most
+   * `entries` entries and `bytes` bytes.
+   */
   markWithTail(limit: number, entries: number, bytes: number): number {
     let index = Math.min(limit, this.lastIndex);
     const floor = Math.max(this.#mark.index, index - entries);
@@ -147,7 +160,7 @@ export class RaftLog implements StableLog {
   #remember(batch: SaveBatch): void {
     if (batch.hardState) this.#hardState = batch.hardState;
     if (batch.snapshot) {
-      // State beyond our log arrived from the leader: the log starts anew behind it (Raft §7).
+      // A snapshot from the leader replaces the whole log (Raft §7).
       this.#entries = [];
       this.#entriesBytes = 0;
       this.#mark = batch.snapshot;
@@ -162,7 +175,8 @@ export class RaftLog implements StableLog {
   }
 
   #replay(segments: Segments): void {
-    // Files the newest mark covers may be gone, so the log begins at that mark, whatever older heads say.
+    // Segments before the newest mark may have been deleted, so the log starts at that mark
+    // regardless of older segment headers.
     for (const record of segments.newestHead() ?? [])
       if (record.type === 'mark') this.#mark = record.mark;
     segments.read((records, isHead, path) => {
@@ -174,7 +188,9 @@ export class RaftLog implements StableLog {
     });
   }
 
-  /** A snapshot replaced the whole log: what was read so far, also beyond it, counts no more. */
+  /**
+   * Discards everything replayed so far, even entries after `mark`: a snapshot replaced the log.
+   */
   #replaySnapshot(mark: SnapshotMark): void {
     const isNewer = mark.index > this.#mark.index;
     this.#remember({ entries: [], snapshot: isNewer ? mark : this.#mark });
@@ -206,7 +222,7 @@ export class RaftLog implements StableLog {
       case 'seed':
         return;
       case 'entry':
-        // Behind the mark: the state machine has it. A file kept for its tail may still hold some.
+        // The backend already has this entry. Its segment was retained for later entries.
         if (record.entry.index <= this.#mark.index) return;
         this.#remember({ entries: [record.entry] });
     }
