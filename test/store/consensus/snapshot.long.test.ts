@@ -128,7 +128,7 @@ describe('a snapshot of what a member has already', () => {
     const arrival = receiver.take();
     expect([isWoken, arrival?.message]).toEqual([true, message]);
     receiver.refuse(arrival!);
-    await expect(received).rejects.toThrow('not wanted');
+    await expect(received).rejects.toThrow('not needed');
   });
 });
 

@@ -62,6 +62,6 @@ it('a snapshot that the disk has no room for is told, one that is of no use is n
   const why = 'a commit failed: no space left. Is the disk full, or broken?';
   expect(told).toEqual([{ type: 'snapshot-failed', other: 2n, why }]);
   receiver.close();
-  await expect(send()).rejects.toThrow('no snapshot can be taken now');
+  await expect(send()).rejects.toThrow('cannot receive a snapshot now');
   expect(told).toHaveLength(1);
 });
