@@ -29,7 +29,12 @@ const one: Rule = (requirement, at) => {
 };
 
 const checkOperator = dependingOn('operator', {
-  ...{ In: some, NotIn: some, Exists: none, DoesNotExist: none, Gt: one, Lt: one },
+  In: some,
+  NotIn: some,
+  Exists: none,
+  DoesNotExist: none,
+  Gt: one,
+  Lt: one,
   otherwise: { operator: textThat(() => false, noOperator) },
 });
 

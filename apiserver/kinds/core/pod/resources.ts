@@ -11,9 +11,9 @@ import { allowsOvercommit, isHugePages } from '../../validation/resource-names.j
 import { dnsLabel } from '../../validation/value-validators.js';
 
 /** `validateName` checks each resource name. */
-export const requirements = (name: Fact): Fact =>
+export const requirements = (validateName: Fact): Fact =>
   facts(
-    { limits: resourceList(name), requests: resourceList(name) },
+    { limits: resourceList(validateName), requests: resourceList(validateName) },
     checkWithinLimits,
     (resources, at) => {
       const has = (isOne: (name: string) => boolean): boolean =>
