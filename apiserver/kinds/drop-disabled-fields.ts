@@ -1,5 +1,6 @@
-// Fields of features that Kubernetes 1.36 has and leaves switched off. As with kube-apiserver they go without a word, but for those of an
-// object that has some already: it comes from a cluster where they are switched on.
+// Drops the fields of features whose gates are disabled by default in Kubernetes 1.36. As in
+// kube-apiserver, they are dropped silently unless the old object already uses them, which means
+// that it came from a cluster with the feature enabled.
 import { ownValue } from '../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import { isOfDeployment } from './apps/legacy-replica-set-quantities.js';
@@ -7,7 +8,7 @@ import type { Strategy } from './resource.js';
 import { child, children, isEmpty, isSet, text } from './validation/field-accessors.js';
 
 interface Part {
-  /** What may have it. */
+  /** Returns the nested objects that can contain the field. */
   readonly owners: (spec: JsonObject) => readonly JsonObject[];
   readonly has: (owner: JsonObject) => boolean;
   readonly remove: (owner: JsonObject) => void;
@@ -47,7 +48,7 @@ const ofStatefulSets: readonly Part[] = [
   }),
 ];
 
-/** A source in another namespace. */
+/** Cross-namespace data sources. */
 const ofClaims: readonly Part[] = [
   {
     ...field('dataSourceRef'),
@@ -58,7 +59,7 @@ const ofClaims: readonly Part[] = [
 const strategyOfLeases: readonly Part[] = [field('strategy'), field('preferredHolder')];
 const ofDrivers: readonly Part[] = [field('preventPodSchedulingIfMissing')];
 
-/** Of what a device's attribute may be. */
+/** The list-valued fields of a device attribute. */
 const lists = ['bools', 'ints', 'strings', 'versions'];
 const devices: Part['owners'] = (spec) => children(spec, 'devices');
 const ofSlices: readonly Part[] = [
@@ -84,10 +85,10 @@ const ofStatuses: readonly Part[] = [
   ),
 ];
 
-/** A kubelet was once configured through its node. No server has that any more. */
+/** Dynamic kubelet configuration has been removed from Kubernetes. */
 const ofNodes: readonly Part[] = [field('configSource')];
 
-/** Where the parts lie: path to a spec or a status. */
+/** Pairs the path of a spec or status with the gated fields under it. */
 type Places = readonly (readonly [path: readonly string[], parts: readonly Part[]])[];
 
 const ofTemplate: Places = [[['spec', 'template', 'spec'], ofPods]];
@@ -111,13 +112,13 @@ const places: Readonly<Record<string, Places>> = {
   StatefulSet: [...ofTemplate, [['spec'], ofStatefulSets]],
 };
 
-/** For those who prepare an object in another way than its strategy. */
+/** Drops disabled fields directly, for callers that bypass the kind's strategy. */
 export function dropSwitchedOff(kind: string, next: KubeObject, old?: KubeObject): void {
   for (const [path, parts] of ownValue(places, kind) ?? [])
     dropParts(parts, partAt(next, path), partAt(old, path));
 }
 
-/** The strategy of a kind, which prepares objects without them. */
+/** Wraps a strategy so that it drops disabled fields before preparing an object. */
 export function withoutSwitchedOff(kind: string, strategy: Strategy): Strategy {
   if (ownValue(places, kind) === undefined) return strategy;
   const drop = (next: KubeObject, old?: KubeObject): void => {

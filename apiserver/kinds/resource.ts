@@ -1,8 +1,14 @@
-// Resource: a served kind as a row. Everything the server does for a kind it reads from here; a CRD
-// becomes the same row at run time. What data cannot say is a Strategy.
+// The resource descriptor, which drives everything that the server does for one served group,
+// version and resource. CRDs produce the same descriptors at run time. Kind-specific behavior lives
+// in its `Strategy`.
 import type { FieldError } from '../apimachinery/validation/field-error.js';
 import type { InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
-import type { GroupVersionKind, Json, JsonObject, KubeObject } from '../apimachinery/kube-object.js';
+import type {
+  GroupVersionKind,
+  Json,
+  JsonObject,
+  KubeObject,
+} from '../apimachinery/kube-object.js';
 import type { Steps } from '../apimachinery/incremental.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { Guard } from '../storage/preconditions.js';
@@ -14,87 +20,120 @@ export type Verb =
 export type { SchemaName };
 
 export interface Subresource {
-  /** `status`, `scale`, `binding`, `eviction`, `log`, ... */
+  /** For example `status`, `scale`, `binding`, `eviction` or `log`. */
   readonly name: string;
-  /** What is sent and returned; for `status` the parent's kind. */
+  /** The kind of the request and response bodies. For `status`, it is the parent's kind. */
   readonly kind: GroupVersionKind;
   readonly verbs: readonly Verb[] | readonly ['connect'];
   readonly schema: SchemaName | undefined;
 }
 
-/** One column of a kubectl table. */
+/** One column of the Table output that `kubectl get` prints. */
 export interface Column {
   readonly name: string;
   readonly type: 'string' | 'integer' | 'number' | 'boolean' | 'date';
   readonly format: string;
   readonly description: string;
-  /** > 0: only with -o wide. */
+  /** Columns with a priority above 0 are shown only with `-o wide`. */
   readonly priority: number;
-  /** The cell's value; `now` (ms) is for ages. Undefined prints as <none>, null as nothing. */
+  /**
+   * Computes the cell's value. `nowMs` is used for ages. Undefined prints as `<none>`, and null as
+   * an empty cell.
+   */
   readonly cell: (
     object: JsonObject,
     nowMs: number,
   ) => string | number | boolean | null | undefined;
 }
 
-/** How the store's key is made. Keys end in `<namespace>/<name>` or `<name>`. */
+/**
+ * Describes how a resource is stored: its key prefix, storage version and conversions. Keys end in
+ * `<namespace>/<name>` or `<name>`.
+ */
 export interface StorageRow {
-  /** Path below /registry in the default layout, e.g. `services`, `ingresses`; the plural. */
+  /**
+   * The key prefix under /registry in the default layout. It is the plural name, such as
+   * `services`.
+   */
   readonly path: string;
-  /** Path below /registry in a real cluster, e.g. `services/specs`, `minions`. */
+  /**
+   * The key prefix under /registry in kube-apiserver's layout, such as `services/specs` or
+   * `minions`.
+   */
   readonly kubernetesPath: string;
-  /** Group version written to the store. */
+  /** The group version that is written to the store. */
   readonly apiVersion: string;
   readonly kind: string;
-  /** Only when this row serves another version than the stored one. */
+  /** Set only if the served version differs from the storage version. */
   readonly conversion?: {
     readonly fromStored: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
     readonly toStored: (object: KubeObject) => KubeObject;
   };
-  /** Converts an object that kube-apiserver stored in another version than `apiVersion`. */
+  /** Converts an object that kube-apiserver stored in a version other than `apiVersion`. */
   readonly upgrade?: (object: KubeObject) => KubeObject;
-  /** What a read mends in place when this row serves the stored version; false: nothing was amiss. */
+  /**
+   * Normalizes an object in place when it is read in the storage version. Returns true if it
+   * changed.
+   */
   readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
   /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
   readonly fillZeros?: (object: KubeObject) => boolean;
-  /** Takes away, in place, what only other versions know: admission may have looked at the object in theirs. */
+  /**
+   * Prunes, in place, fields that exist only in other versions. Admission may have processed the
+   * object in one of those.
+   */
   readonly trim?: (object: KubeObject) => void;
-  /** A read leaves what was stored in another version as it is: only a webhook can convert it. */
+  /**
+   * If true, an object stored in another version is read as is, because only a webhook can convert
+   * it.
+   */
   readonly keepsVersion?: boolean;
-  /** A new object gets more when it is read: the default of a status that nobody has written. */
+  /**
+   * If true, a newly created object gains defaults when it is read: those of its unwritten status.
+   */
   readonly completesNew?: boolean;
-  /** What defaults add to an object, as far as is known. */
+  /** Estimates how many bytes defaulting adds to an object. */
   readonly addedBytes?: () => number;
 }
 
-/** Simple paths with a leading dot, as `.spec.replicas`. */
+/** The field paths of the scale subresource, each with a leading dot (`.spec.replicas`). */
 export interface ScalePaths {
   readonly specReplicasPath: string;
   readonly statusReplicasPath: string;
-  /** Of a selector's text. */
+  /** The path of the label selector in its string form. */
   readonly labelSelectorPath: string | undefined;
 }
 
-/** What a creation must know of the definition, and hold until it is done. */
+/**
+ * The state of a CRD that creating a custom resource depends on. It must stay unchanged until the
+ * write commits.
+ */
 export interface DefinitionState {
   readonly key: string;
   readonly revision: number;
-  /** It is being deleted and takes no new instances. */
+  /** True if the CRD is being deleted and accepts no new objects. */
   readonly isTerminating: boolean;
 }
 
 export interface ConvertOptions {
-  /** Who waits for it (askerOf): they take turns. Absent: whoever reads the object. */
+  /**
+   * The fairness key under which the conversion is queued. If unset, it is queued with other reads
+   * of the object.
+   */
   readonly whom?: string;
-  /** Members that the version does not know stay: the object may be turned back. */
+  /**
+   * If true, fields unknown to the target version are not pruned, so the object can be converted
+   * back.
+   */
   readonly keepsUnknown?: boolean;
 }
 
 export interface Converter {
-  /** The row of the version that is stored; this may be the converter's own. */
+  /** The descriptor of the storage version, which may be the one that owns this converter. */
   readonly stored: Resource;
   /**
-   * What is of that version already stays as it is. Throws ApiError.
+   * Converts objects to `apiVersion`. Objects already in that version are returned unchanged.
+   * @throws ApiError if the conversion fails.
    */
   readonly convert: (
     objects: readonly KubeObject[],
@@ -118,134 +157,165 @@ export interface Resource {
   readonly storage: StorageRow;
   readonly subresources: Readonly<Record<string, Subresource>>;
   readonly columns: readonly Column[];
-  /** Conditions of an object's table row (a finished pod's row is Completed); undefined: none. */
+  /** Returns the conditions of an object's Table row, such as Completed for a finished Pod. */
   readonly rowConditions?: (object: JsonObject) => readonly Json[] | undefined;
-  /** Lower comes first in the table of a list; undefined: by name. */
+  /** The sort key for Table rows, in ascending order. If unset, rows are sorted by name. */
   readonly rowOrder?: (object: JsonObject) => number;
-  /** Paths that field selectors may name beside metadata.name and metadata.namespace. An absent value reads as Go's
-   *  zero value ('', 'false', '0'), because that is what clients compare with. */
+  /**
+   * Field selector paths other than `metadata.name` and `metadata.namespace`. An unset field reads
+   * as its Go zero value ('', 'false', '0'), because clients compare with that.
+   */
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
   readonly strategy: Strategy;
-  /** False: spec changes do not count (ConfigMap, Secret, Event have no generation). */
+  /** False for kinds without `metadata.generation`, such as ConfigMap, Secret and Event. */
   readonly hasGeneration: boolean;
-  /** What a DELETE answers with when the object is gone at once; false: a Status. */
+  /** If true, an immediate DELETE responds with the object instead of a Status. */
   readonly returnsDeletedObject?: boolean;
-  /** Who deletes one and says nothing of its dependents leaves them behind; the words are a warning, if there are any. */
+  /**
+   * If set, a DELETE without a propagation policy orphans the dependents. A non-empty value is
+   * returned as a warning.
+   */
   readonly orphansByDefault?: string;
-  /** Sent as a Warning with the answer to every request for this version. */
+  /** Sent as a Warning header in the response to every request for this version. */
   readonly deprecationWarning?: string;
   /** Defined by a CustomResourceDefinition. */
   readonly isCustom?: boolean;
-  /** Of a custom resource: its versions that nobody can ask for. */
+  /** For custom resources: the versions that are not served. */
   readonly unserved?: () => readonly Resource[];
-  /** For custom resources: their definition as it is now; undefined: it is gone. */
+  /** For custom resources: the current state of the CRD, or undefined if it was deleted. */
   readonly definition?: () => DefinitionState | undefined;
-  /** For custom resources: all that their definition has, served or not. */
+  /** For custom resources: all API versions of the CRD, served or not. */
   readonly apiVersions?: ReadonlySet<string>;
-  /** Its objects are stored in another version, or once were, and only a webhook can convert them. */
+  /** Set if objects are or were stored in another version and only a webhook can convert them. */
   readonly converter?: Converter;
-  /** Where /scale finds what it shows; undefined: spec.replicas, status.replicas and spec.selector. */
+  /**
+   * The paths for /scale. The default is `spec.replicas`, `status.replicas` and `spec.selector`.
+   */
   readonly scale?: ScalePaths;
-  /** Custom resources and a few built-ins: `POST` may name an object that exists only by review (SubjectAccessReview). */
+  /** True for resources that are never persisted, such as SubjectAccessReview. */
   readonly virtual: boolean;
 }
 
-/** A key that belongs to an object and to nobody else (a cluster IP, a node port): written and deleted in its txn. */
+/**
+ * An exclusive allocation, such as a cluster IP or node port. It is a store key that is written and
+ * deleted in the same transaction as the object that owns it.
+ */
 export interface Claim {
-  /** Store key below the registry's root, with a slash in front. */
+  /** The store key relative to the registry root, with a leading slash. */
   readonly key: string;
   readonly value: JsonObject;
-  /** What to say when somebody else has it and the caller named it. */
+  /** The error to return if the client requested this value and another object owns it. */
   readonly taken: FieldError;
 }
 
 export interface StrategyContext {
-  /** RFC 3339, seconds. */
+  /** The current time in RFC 3339 format, with second precision. */
   readonly now: string;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
   readonly user: string;
-  /** Becomes a Warning header. */
+  /** Adds a Warning header to the response. */
   readonly warn?: (text: string) => void;
-  /** All that is known of the user, for kinds that record it. */
+  /** The requester's full identity, for kinds that record it. */
   readonly requester?: {
     readonly name: string;
     readonly uid: string;
     readonly groups: readonly string[];
     readonly extra: Readonly<Record<string, readonly string[]>>;
   };
-  /** Names of the claims (last key segment) below such a prefix of keys that are taken now. */
+  /** Returns the names (last key segments) of the current allocations under a key prefix. */
   readonly claimed: (keyPrefix: string) => Promise<ReadonlySet<string>>;
 }
 
-/** Of what a kind takes for an object, and keeps for it. */
+/** The context of `Strategy.allocate`. */
 export interface AllocationContext extends StrategyContext {
-  /** All objects of a kind without namespaces, as they are now. */
+  /** Lists the current objects of a cluster-scoped resource. */
   readonly stored: (group: string, plural: string) => Promise<readonly StoredEntry[]>;
-  /** What was taken is only right while these hold. */
+  /** Preconditions that must still hold at commit for the allocation to be valid. */
   readonly guards: Guard[];
 }
 
-/** What a kind adds to the generic flow. Functions may change the object they are given: it is the request's own. */
+/**
+ * Kind-specific hooks into the generic create, update and delete flow. A hook may mutate the new
+ * object, which belongs to the request.
+ */
 export interface Strategy {
-  /** Fills in what was left out, as apiserver/kinds/validation/defaults.ts tells. Filling it in again changes nothing. */
+  /** Sets default values (see validation/defaults.ts). Must be idempotent. */
   readonly applyDefaults?: (object: KubeObject) => void;
-  /** Clears what a creator may not set (status, ...), sets what only the server may. */
+  /**
+   * Clears fields that a client may not set on create, such as status, and sets server-owned
+   * fields.
+   */
   readonly prepareForCreate?: (object: KubeObject, context: StrategyContext) => void;
-  /** Carries over what an updater may not change silently. `old` must not be changed. */
+  /** Restores fields whose changes are silently ignored on update. Must not mutate `old`. */
   readonly prepareForUpdate?: (
     object: KubeObject,
     old: KubeObject,
     context: StrategyContext,
   ) => void;
-  /** Runs once, when deletion is asked for; it may add finalizers. */
+  /** Runs once, when deletion is first requested. May add finalizers. */
   readonly prepareForDelete?: (object: KubeObject, now: string) => void;
-  /** Picks addresses and ports; reruns after a lost claim. */
+  /**
+   * Allocates cluster IPs and node ports. Runs again if a concurrent write took one of them first.
+   */
   readonly allocate?: (
     object: KubeObject,
     old: KubeObject | undefined,
     context: AllocationContext,
   ) => Promise<FieldError[]>;
   readonly claims?: (object: KubeObject) => readonly Claim[];
-  /** What always holds; runs on creation and on every update of the object. */
+  /** Validates the object on create and on every update. */
   readonly validate?: (object: KubeObject) => FieldError[];
   /**
-   * Rules that may take longer than a turn of the event loop: those of custom resources in CEL, and whether expressions compile. Asked
-   * when the object has the shape it must have and `validate` has looked at it; `old` is undefined for a new one.
+   * Validation that may be too slow for one event-loop iteration: the CEL rules of custom resources
+   * and the compilation of CEL expressions. Runs after `validate`, and only if the object is
+   * structurally valid. `old` is undefined on create.
    */
   readonly rules?: (
     object: KubeObject,
     old: KubeObject | undefined,
     warn: (text: string) => void,
   ) => Steps<FieldError[]>;
-  /** What holds beyond that on creation only. */
+  /** Additional validation on create only. */
   readonly validateCreate?: (object: KubeObject) => FieldError[];
-  /** What holds beyond `validate` against the object as it was. */
+  /** Additional validation on update, against the old object. */
   readonly validateUpdate?: (object: KubeObject, old: KubeObject) => FieldError[];
-  /** For writes to /status: what the server fills in or puts back. */
+  /** Sets or restores server-owned fields in an update to /status. */
   readonly prepareForStatusUpdate?: (
     object: KubeObject,
     old: KubeObject,
     context: StrategyContext,
   ) => void;
-  /** For writes to /status: `spec` and metadata are already the old ones. */
+  /**
+   * Validates an update to /status. The spec and metadata have already been reset to their old
+   * values.
+   */
   readonly validateStatusUpdate?: (object: KubeObject, old: KubeObject) => FieldError[];
-  /** Warning headers for what is legal but unwise. */
+  /** Returns warnings about fields that are valid but discouraged. */
   readonly warnings?: (object: KubeObject, old: KubeObject | undefined) => string[];
-  /** 'dns-subdomain' unless said otherwise; checks metadata.name (and generateName as prefix). */
+  /**
+   * The format of `metadata.name`, and of `generateName` as a prefix. The default is
+   * 'dns-subdomain'.
+   */
   readonly name?: 'dns-subdomain' | 'dns-label' | 'path-segment';
-  /** Seconds a delete waits for somebody else to confirm; undefined or 0: removed at once. */
+  /**
+   * Returns the grace period of a deletion. If it is undefined or 0, the object is removed
+   * immediately.
+   */
   readonly graceSeconds?: (object: KubeObject, asked: number | undefined) => number | undefined;
-  /** Why one of this name may not be deleted; undefined: it may. Who deletes a whole collection is not asked, as with kube-apiserver. */
+  /**
+   * Returns the reason why the named object may not be deleted, or undefined if it may. As in
+   * kube-apiserver, deletecollection skips this check.
+   */
   readonly whyKept?: (name: string) => string | undefined;
-  /** False: PUT to a missing name is 404 (almost all); true: it creates (Lease, Event, ...). */
+  /** If true, a PUT creates a missing object (Lease, Event). By default it returns 404. */
   readonly allowCreateOnUpdate?: boolean;
-  /** False: PUT must carry a resourceVersion. Default true (unconditional update allowed). */
+  /** If false, a PUT must include a `resourceVersion`. The default is true. */
   readonly allowUnconditionalUpdate?: boolean;
-  /** True: it has a generation that stays 1. */
+  /** If true, `metadata.generation` always stays 1. */
   readonly countsNothing?: boolean;
-  /** True: no update changes its spec, so that nobody owns it. */
+  /** If true, updates never change the spec, so managed fields record no owner for it. */
   readonly keepsSpec?: boolean;
-  /** Metadata that the generation counts, too. */
+  /** Metadata whose changes also increment the generation. */
   readonly countsMetadata?: 'labels' | 'annotations';
 }

@@ -1,4 +1,4 @@
-// StatefulSet.
+// Strategy for StatefulSet.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { column, podTemplateColumns, readyOfWanted, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -55,8 +55,9 @@ const updateStrategy = facts(
 const retention = oneOf('Retain', 'Delete');
 
 /**
- * A pod has a volume of each claim template's name, in place of its own one of that name, and the names that the controller
- * gives it.
+ * Returns the template as the controller instantiates it. Each PVC template adds a volume,
+ * replacing any of the same name. The hostname and subdomain are cleared, because the controller
+ * sets them.
  */
 function asMade(spec: JsonObject): JsonObject | undefined {
   const template = child(spec, 'template');
@@ -105,7 +106,10 @@ const mutable = [
   'minReadySeconds',
 ];
 
-/** An earlier version wrote into templates of claims what only claims get. */
+/**
+ * Normalizes PVC templates for comparison, because an earlier frontdesk version applied the
+ * PVC-only data source normalization to them.
+ */
 const withClaimsAsMade = (spec: JsonObject): JsonObject => ({
   ...spec,
   volumeClaimTemplates: children(spec, 'volumeClaimTemplates').map((claim) => {
@@ -132,7 +136,7 @@ export const statefulSet: Kind = {
   categories: ['all'],
   hasGeneration: true,
   columns: withNameAndAge(
-    column('Ready', 'Pods that are ready, of those wanted.', readyOfWanted),
+    column('Ready', 'Ready pods out of the desired number.', readyOfWanted),
     ...podTemplateColumns(['spec', 'template']),
   ),
 
@@ -177,7 +181,7 @@ export const statefulSet: Kind = {
   warnings: (set, old) => [
     ...workloadWarnings(set, old),
     ...children(set, 'spec', 'volumeClaimTemplates').flatMap((claim, at) => {
-      // The real server's paths.
+      // kube-apiserver's path includes `.Spec` only on update.
       const path = `spec.volumeClaimTemplates[${at}]${old === undefined ? '' : '.Spec'}`;
       return claimFractions(child(claim, 'spec'), path);
     }),

@@ -1,4 +1,5 @@
-// ResourceQuota: known resource names, and scopes that fit them and each other.
+// Strategy for ResourceQuota. Validates resource names, and that the scopes are compatible with the
+// resources and with each other.
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
 import { column, objectAt, textOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -30,7 +31,7 @@ const podScopes = [
 const scopes = new Set([...podScopes, 'PriorityClass', 'VolumeAttributesClass']);
 const computeNames = /^(?:pods|cpu|memory|(?:requests|limits)\.(?:cpu|memory))$/;
 
-/** What a scope can narrow. */
+/** Returns true if a quota with this scope may track the resource. */
 function fits(scope: string, resource: string): boolean {
   if (scope === 'BestEffort') return resource === 'pods';
   if (scope === 'VolumeAttributesClass')
@@ -53,7 +54,7 @@ const areOpposed = (names: readonly string[]): boolean =>
     (name) => names.includes(name) && names.includes(`Not${name}`),
   );
 
-/** What the quota counts, by standard names, and the selector that narrows it. */
+/** The standard resource names that the quota tracks, and its scope selector. */
 interface Counted {
   readonly names: readonly string[];
   readonly selector: JsonObject | undefined;
@@ -137,10 +138,10 @@ export const resourceQuota: Kind = {
   columns: withNameAndAge(
     column(
       'Request',
-      'Use against the hard limit of each resource.',
+      'Usage and hard limit of each resource, except limits.*.',
       quotaUse((it) => !isLimit(it)),
     ),
-    column('Limit', 'The same for resources named limits.*.', quotaUse(isLimit)),
+    column('Limit', 'Usage and hard limit of each limits.* resource.', quotaUse(isLimit)),
   ),
 
   applyDefaults: defaults({

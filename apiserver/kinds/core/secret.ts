@@ -1,4 +1,5 @@
-// Secret: the keys each type must have; stringData is folded into data.
+// Strategy for Secret. Merges `stringData` into `data` and validates the keys that each type
+// requires.
 import { setKey } from '../../apimachinery/json/keys.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { redacted } from '../../apimachinery/redacted.js';
@@ -11,7 +12,7 @@ import { against, againstOld, keys, type Rule, unchanged } from '../validation/v
 import { child, text, textMap } from '../validation/field-accessors.js';
 import { configMapKey } from '../validation/value-validators.js';
 
-/** stringData is a way to write data; it is never stored. */
+/** `stringData` is write-only and is never stored. */
 function mergeStringData(secret: JsonObject): void {
   const plain = textMap(secret, 'stringData');
   if (secret['stringData'] === undefined) return;
@@ -61,7 +62,10 @@ const hasWhatItsTypeNeeds = dependingOn('type', {
   'kubernetes.io/tls': needs('tls.crt', 'tls.key'),
 });
 
-/** In the words of Go's decoder. */
+/**
+ * Returns an error message in the wording of Go's JSON decoder unless the input is an object or
+ * null.
+ */
 function notAnObject(json: string): string | undefined {
   let value: unknown;
   try {
@@ -88,14 +92,14 @@ const checkSize: Rule = (secret, at) => {
 
 export const secret: Kind = {
   columns: withNameAndAge(
-    column('Type', 'What the secret is for.', 'type'),
+    column('Type', 'Type of the secret.', 'type'),
     column('Data', 'Number of entries.', countOf('data')),
   ),
   selectableFields: { type: '' },
 
   applyDefaults: defaults({ type: whenEmpty('Opaque') }, mergeStringData),
   prepareForUpdate: (secret, old) => {
-    // A client that leaves the type out means the one there is.
+    // An update that omits `type` keeps the existing one.
     if (text(secret, 'type') === '') secret['type'] = text(old, 'type');
   },
   validate: against({ data: keys(configMapKey) }, checkSize, hasWhatItsTypeNeeds),

@@ -1,11 +1,11 @@
-// ServiceAccount: who pods are to the server. It has no rules beyond its schema.
+// Strategy for ServiceAccount. It needs no validation beyond its schema.
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { children } from '../validation/field-accessors.js';
 import { accountAnnotations, annotationWarnings } from '../validation/deprecation-warnings.js';
 
-/** Nothing else of a reference counts. */
+/** Strips every field except `name` from the references in `secrets`. */
 function keepSecretNames(account: KubeObject): void {
   const secrets = children(account, 'secrets');
   if (secrets.length > 0)

@@ -1,5 +1,6 @@
-// ResourceSlice: some of the devices that a driver has, and the nodes that reach them. Its driver, its pool and its node stay: a node
-// may write slices of its own, and is asked only when it makes or deletes them (admission/optional/node-restriction).
+// Strategy for ResourceSlice, in which a DRA driver publishes devices and the nodes that can access
+// them. The driver, pool and node are immutable, because the NodeRestriction admission plugin
+// checks a node's ownership of a slice only on create and delete.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import { bindingConditions, deviceFact, poolName } from './device-attributes.js';
@@ -46,7 +47,7 @@ const placeOfAll =
 const placesIn = (object: JsonObject, fields: readonly string[]): readonly string[] =>
   fields.filter((field) => isSet(object, field) && object[field] !== false && object[field] !== '');
 
-/** Where devices are, the slice says for all of them, or each for itself. */
+/** Node selection is specified either once for the whole slice or for each device. */
 const checkPlaces: Rule = (spec, at) => {
   const named = placesIn(spec, places);
   if (named.length === 0) at.required('', onePlace);
@@ -89,9 +90,10 @@ const checkValue: Rule = (attribute, at) => {
   const named = Object.values(forms).filter((form) => isSet(attribute, form));
   if (named.length === 0) at.invalid('', '', oneValue);
   if (named.length < 2) return;
-  // In Go's names, as a real API server shows it.
+  // kube-apiserver shows the value with Go field names.
   const shown = Object.entries(forms).map(([name, form]) => [name, attribute[form] ?? null]);
-  at.invalid('', Object.fromEntries(shown) as JsonObject, oneValue); // as: entries of JSON
+  // Safe because all entries are JSON values.
+  at.invalid('', Object.fromEntries(shown) as JsonObject, oneValue);
 };
 
 const attribute = facts(
@@ -143,7 +145,10 @@ const device = all(
   bindingConditions,
 );
 
-/** Devices of which more is told take more room. */
+/**
+ * A slice may have fewer devices if any of them has taints or consumes counters, since those are
+ * larger.
+ */
 const checkDevices: Rule = (spec, at) => {
   const told = ['taints', 'consumesCounters'];
   const isLong = children(spec, 'devices').some((each) =>
@@ -156,7 +161,7 @@ const checkDevices: Rule = (spec, at) => {
 
 const spec = facts(
   {
-    // It has the form of a CSI driver's.
+    // A DRA driver name has the same format as a CSI driver name.
     driver: csiDriverName,
     pool: {
       name: poolName,

@@ -1,5 +1,6 @@
-// The flow schemas and priority levels of every cluster (KEP-1040). One row an object, in the order in which a request meets the schemas;
-// http/fairness goes by them, controllers/flow-control keeps them.
+// The bootstrap FlowSchemas and PriorityLevelConfigurations of API Priority and Fairness
+// (KEP-1040). FlowSchemas are listed in matching order. The APF request filter uses them, and a
+// controller keeps the stored objects up to date.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import type { Rule } from '../validation/validators.js';
@@ -7,7 +8,7 @@ import { child, text } from '../validation/field-accessors.js';
 
 type Level = readonly [shares: number, lendablePercent: number, queues: number, handSize: number];
 
-/** Queues 0: what is over the limit is rejected at once. */
+/** A level with 0 queues rejects excess requests immediately. */
 const levels: Readonly<Record<string, Level>> = {
   'catch-all': [5, 0, 0, 0],
   'global-default': [20, 50, 128, 6],
@@ -111,20 +112,26 @@ const schemas: Readonly<Record<string, Schema>> = {
 };
 
 const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
-/** Whether the spec follows the server's own. */
+/** If this annotation is 'true', the server keeps the object's spec equal to the bootstrap spec. */
 export const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';
 const annotations = { [autoUpdate]: 'true' };
-/** Kinds whose rows are below. Without these two of each, a request would have no place: they are always as they stand here. */
+/**
+ * The names of the mandatory objects of both kinds. Their specs are fixed, which guarantees that
+ * every request has a priority level.
+ */
 export const mandatory: ReadonlySet<string> = new Set(['exempt', 'catch-all']);
 
-/** How many seats the exempt level has and lends is the cluster's own affair. */
+/**
+ * Returns the spec that a bootstrap object should have. Keeps the existing `spec.exempt`, because
+ * administrators may change the exempt level's shares and lending.
+ */
 export function standingSpec(standing: KubeObject, found: JsonObject): JsonObject | undefined {
   const spec = child(standing, 'spec');
   const exempt = child(found, 'spec', 'exempt');
   return child(spec, 'exempt') === undefined || exempt === undefined ? spec : { ...spec, exempt };
 }
 
-/** Of an object of this kind, if it is a mandatory one. */
+/** Rejects a spec that differs from the bootstrap spec if the object is mandatory. */
 export const fixedSpec =
   (kind: string): Rule =>
   (object, at) => {
@@ -139,7 +146,9 @@ export const fixedSpec =
 
 const metadataOf = (name: string): ObjectMeta => ({ name, annotations });
 
-/** `now` (RFC 3339) dates the Dangling condition. */
+/**
+ * Returns all bootstrap objects. `now` (RFC 3339) is the transition time of the Dangling condition.
+ */
 export function defaultFlowControl(now: string): KubeObject[] {
   const exempt = { nominalConcurrencyShares: 0, lendablePercent: 0 };
   return [
@@ -187,7 +196,7 @@ const schemaOf = (
   },
 });
 
-/** Of a flow schema: whether its priority level exists. */
+/** Builds a FlowSchema's Dangling condition, which is true if its priority level does not exist. */
 export const dangling = (level: string, exists: boolean) =>
   ({
     type: 'Dangling',

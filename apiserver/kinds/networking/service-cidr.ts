@@ -1,4 +1,5 @@
-// ServiceCIDR: a range, or one of each family, that cluster IPs come from.
+// Strategy for ServiceCIDR, which provides cluster IPs from one range, or from one range per IP
+// family.
 import { parseCidr } from '../../apimachinery/ip.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
@@ -8,10 +9,10 @@ import { texts } from '../validation/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { canonicalCidr, cidr, itemsMax, listThat } from '../validation/value-validators.js';
 
-/** Keeps one that has addresses in use. */
+/** Blocks the deletion of a ServiceCIDR while any of its addresses is allocated. */
 export const serviceCidrFinalizer = 'networking.k8s.io/service-cidr-finalizer';
 
-/** 4 or 6; undefined: no CIDR. */
+/** Returns 4 or 6, or undefined if the value is not a CIDR. */
 export const familyOf = (range: Json): number | undefined =>
   typeof range === 'string' ? parseCidr(range)?.address.family : undefined;
 
@@ -38,7 +39,7 @@ export const serviceCidr: Kind = {
   validateUpdate: againstOld((next, at) => {
     const after = texts(next, 'spec', 'cidrs');
     const before = texts(at.scope, 'spec', 'cidrs');
-    // A second family may be added later.
+    // A range of the second IP family may be added later.
     if (after.length !== before.length && !(before.length === 1 && after.length === 2)) {
       at.invalid('spec.cidrs', [...after], 'field is immutable');
       return;

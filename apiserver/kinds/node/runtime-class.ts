@@ -1,17 +1,25 @@
-// RuntimeClass: how the containers of its pods are run, and what that costs.
+// Strategy for RuntimeClass, which specifies a container runtime handler and its Pod overhead.
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { resourceLimits } from '../core/pod/resources.js';
 import { toleration } from '../core/pod/scheduling.js';
 import { defaults } from '../validation/defaults.js';
-import { against, all, type Fact, facts, immutable, isRepeated, list } from '../validation/validators.js';
+import {
+  against,
+  all,
+  type Fact,
+  facts,
+  immutable,
+  isRepeated,
+  list,
+} from '../validation/validators.js';
 import { textMap } from '../validation/field-accessors.js';
 import { whyRenamed } from '../validation/deprecation-warnings.js';
 import { canonicalAmounts } from '../validation/quantities.js';
 import { dnsLabel, labels } from '../validation/value-validators.js';
 
-/** From those before it in the list, as a whole. */
+/** Rejects a toleration that is identical to an earlier one in the list. */
 const differs: Fact = (toleration, at) => {
   if (isRepeated(stringifyJson(toleration ?? null), at)) at.duplicate('', toleration ?? null);
 };

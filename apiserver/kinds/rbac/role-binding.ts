@@ -1,4 +1,4 @@
-// RoleBinding and ClusterRoleBinding: who has a role, which never changes.
+// Strategies for RoleBinding and ClusterRoleBinding.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { column, pairOf, textAt, wide, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -45,13 +45,16 @@ const binding = (isNamespaced: boolean): Fact =>
     subjects: list(subject(isNamespaced)),
   });
 
-/** Whoever may edit a binding must not be able to point it at another role. */
+/**
+ * `roleRef` is immutable, so that permission to edit a binding cannot be used to grant another
+ * role.
+ */
 const checkRoleKept: Rule<KubeObject> = (binding, at) => {
   if (!sameMeaning(binding['roleRef'], at.scope['roleRef']))
     at.invalid('roleRef', asGoNamesIt(child(binding, 'roleRef')), 'cannot change roleRef');
 };
 
-/** The real server shows its own type here, which has no JSON names. */
+/** kube-apiserver shows its internal type in this error, which has Go field names. */
 const asGoNamesIt = (ref: JsonObject | undefined): JsonObject => ({
   APIGroup: textAt(ref, 'apiGroup'),
   Kind: textAt(ref, 'kind'),

@@ -1,4 +1,4 @@
-// Role and ClusterRole: what may be done with which resources or URLs.
+// Strategies for Role and ClusterRole.
 import type { Kind } from '../kind.js';
 import { against, type Fact, facts, list, required } from '../validation/validators.js';
 import { isEmpty, texts } from '../validation/field-accessors.js';

@@ -1,7 +1,7 @@
-// The finalizers that keep claims, volumes and their classes for as long as somebody uses them: admission puts them on, and their
-// controllers take them off.
+// The finalizers that protect PVCs, PVs and VolumeAttributesClasses while they are in use.
+// Admission adds them, and the protection controllers remove them.
 
-/** By plural. */
+/** Keyed by plural resource name. */
 export const storageFinalizers: Readonly<Record<string, string>> = {
   persistentvolumeclaims: 'kubernetes.io/pvc-protection',
   persistentvolumes: 'kubernetes.io/pv-protection',

@@ -1,4 +1,4 @@
-// StorageClass: what provisions volumes does not change afterwards.
+// Strategy for StorageClass. The fields that determine provisioning are immutable.
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { isQualifiedName } from '../../apimachinery/validation/names.js';
@@ -17,14 +17,21 @@ import {
   unchanged,
   unique,
 } from '../validation/validators.js';
-import { children, flag, isEmpty, sameMeaning, text, textMapOf } from '../validation/field-accessors.js';
+import {
+  children,
+  flag,
+  isEmpty,
+  sameMeaning,
+  text,
+  textMapOf,
+} from '../validation/field-accessors.js';
 import { whyRenamed } from '../validation/deprecation-warnings.js';
 import { format, qualifiedName } from '../validation/value-validators.js';
 
 const parametersBytesMax = 256 * 1024;
 const parametersMax = 512;
 
-/** What a driver is told of a volume. */
+/** Validates the parameters that are passed to a storage driver. */
 export const parameters: Fact = (value, at) => {
   const entries = Object.entries(textMapOf(value));
   if (entries.length > parametersMax) {
@@ -39,7 +46,7 @@ export const parameters: Fact = (value, at) => {
   if (bytes > parametersBytesMax) at.tooLong('', parametersBytesMax);
 };
 
-/** These stay what they are, in the words of this group. */
+/** Rejects changes to these fields, with the error message that the storage.k8s.io group uses. */
 export const updatesForbidden =
   (...fields: readonly string[]): Rule<KubeObject> =>
   (object, at) => {
@@ -52,7 +59,7 @@ const topology = facts({
   matchLabelExpressions: list({ values: required(list(unique)), key: [qualifiedName, unique] }),
 });
 
-/** No term is empty or there twice; what is said of both is the real server's. */
+/** Rejects empty and duplicate terms. Like kube-apiserver, it reports both as duplicates. */
 const differentTerms: Fact = (value, at) => {
   if (!Array.isArray(value)) return;
   const seen = new Set(['']);
@@ -79,7 +86,7 @@ function topologyWarnings(storageClass: KubeObject): string[] {
   );
 }
 
-/** The name column of a class that may be the default one. */
+/** Returns a Name column that appends `(default)` if one of the annotations is 'true'. */
 export const classNameColumn = (...annotations: readonly string[]): Column => ({
   ...nameColumn,
   cell: (item) => {
@@ -97,10 +104,14 @@ export const storageClass: Kind = {
       'storageclass.kubernetes.io/is-default-class',
       'storageclass.beta.kubernetes.io/is-default-class',
     ),
-    column('Provisioner', 'Who makes the volumes.', 'provisioner'),
-    column('ReclaimPolicy', 'What happens when a claim goes.', textOf('reclaimPolicy', 'Delete')),
+    column('Provisioner', 'Provisioner that creates the volumes.', 'provisioner'),
+    column(
+      'ReclaimPolicy',
+      'What happens to a volume when its claim is deleted.',
+      textOf('reclaimPolicy', 'Delete'),
+    ),
     column('VolumeBindingMode', 'When a claim is bound.', textOf('volumeBindingMode', 'Immediate')),
-    column('AllowVolumeExpansion', 'Whether claims may grow.', (item) =>
+    column('AllowVolumeExpansion', 'Whether volumes can be expanded.', (item) =>
       flag(item, 'allowVolumeExpansion'),
     ),
     ageColumn,

@@ -1,4 +1,4 @@
-// VolumeAttachment: one volume, by name or inline, that a driver is to attach to a node.
+// Strategy for VolumeAttachment, which asks a driver to attach a named or inline volume to a node.
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { volumeSourceDefaults } from '../core/pod/volume-defaults.js';

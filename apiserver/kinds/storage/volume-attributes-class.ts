@@ -1,4 +1,4 @@
-// VolumeAttributesClass: parameters of volumes that may be changed while they are used.
+// Strategy for VolumeAttributesClass, a set of parameters that can be applied to a volume in use.
 import { ageColumn, column } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { against, againstOld, facts } from '../validation/validators.js';

@@ -1,5 +1,6 @@
-// StorageVersionMigration: asks for all objects of a resource to be written anew, in the version that is stored now. Who does it:
-// controllers/storage-migration. Served when it is switched on (apiserver/flags/runtime-config.ts), as in 1.36.
+// Strategy for StorageVersionMigration, which asks the migration controller to rewrite all objects
+// of a resource in the current storage version. As in Kubernetes 1.36, it is served only if
+// enabled.
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { column, nameColumn } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -22,14 +23,14 @@ export const isConditionTrue = (migration: JsonObject, type: string): boolean =>
     (condition) => text(condition, 'type') === type && text(condition, 'status') === 'True',
   );
 
-/** `widgets.example.com` */
+/** Returns the qualified resource name, such as `widgets.example.com`. */
 export function migratedResource(migration: JsonObject): string {
   const resource = child(migration, 'spec', 'resource');
   const group = text(resource, 'group');
   return text(resource, 'resource') + (group === '' ? '' : `.${group}`);
 }
 
-/** As printed: the last one that holds. */
+/** The Status column shows the last condition that is true. */
 const stateOf = (migration: JsonObject): string =>
   children(migration, 'status', 'conditions')
     .filter((condition) => text(condition, 'status') === 'True')
@@ -59,7 +60,7 @@ const checkStatus: Rule<JsonObject> = (migration, at) => {
       refuse(`${name} condition cannot be set to false once it is true`);
 };
 
-/** `name`: in messages. */
+/** `name` is the spelling in error messages. */
 const ends = [
   { type: 'Succeeded', name: 'Success' },
   { type: 'Failed', name: 'Failed' },
@@ -69,8 +70,8 @@ export const storageVersionMigration: Kind = {
   betaVersions: ['v1beta1'],
   columns: [
     nameColumn,
-    column('Resource', 'What is migrated.', migratedResource),
-    column('Status', 'How far it has come.', stateOf),
+    column('Resource', 'Resource that is migrated.', migratedResource),
+    column('Status', 'State of the migration.', stateOf),
   ],
   ...withStatus(),
   validate: against({

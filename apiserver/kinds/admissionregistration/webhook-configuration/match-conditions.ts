@@ -1,8 +1,9 @@
-// The match conditions of webhooks and policies: few, named, each with an expression (apiserver/kinds/admissionregistration/cel-validation.ts compiles them).
+// Validates the `matchConditions` of webhooks and admission policies. Their expressions are
+// compiled in cel-validation.ts.
 import { all, type Fact, list, required, unique } from '../../validation/validators.js';
 import { itemsMax, qualifiedName } from '../../validation/value-validators.js';
 
-/** A CEL expression, or what else is no use when it is blank. */
+/** Requires a non-blank string, such as a CEL expression. */
 export const expression =
   (why?: string): Fact =>
   (value, at) => {

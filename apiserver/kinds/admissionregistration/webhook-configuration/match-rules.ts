@@ -1,5 +1,5 @@
-// The rules by which webhooks and policies pick requests: operations, groups, versions and resources, in which a `*`
-// makes its neighbours redundant and so wrong.
+// Validates the rules with which webhooks and policies match requests by operation, group, version
+// and resource. An entry that a wildcard already covers is an error.
 import { facts, given, list, required, type Rule } from '../../validation/validators.js';
 import { texts } from '../../validation/field-accessors.js';
 import { oneOf, starAlone } from '../../validation/value-validators.js';

@@ -1,7 +1,13 @@
-// Where a webhook is called: either an https URL or a Service of the cluster, never both. Part of
-// webhook-configuration.ts.
+// Validates a webhook's `clientConfig`, which has either an HTTPS URL or a Service reference.
 import { isReadableUrl } from '../../../apimachinery/webhook-url.js';
-import { type Fact, facts, given, inTurn, optional, required } from '../../validation/validators.js';
+import {
+  type Fact,
+  facts,
+  given,
+  inTurn,
+  optional,
+  required,
+} from '../../validation/validators.js';
 import { isSet } from '../../validation/field-accessors.js';
 import { between, textThat } from '../../validation/value-validators.js';
 

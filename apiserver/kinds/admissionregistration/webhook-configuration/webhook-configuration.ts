@@ -1,5 +1,4 @@
-// Mutating and validating webhook configurations: defaults, and webhooks with a full name, known side effects and
-// review versions. What they match is in match-rules.ts, where they are called in webhook-client.ts.
+// Strategies for MutatingWebhookConfiguration and ValidatingWebhookConfiguration.
 import { countOf, integerColumn, withNameAndAge } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
 import { defaults, each } from '../../validation/defaults.js';

@@ -1,6 +1,6 @@
-// Cluster IPs and node ports of a Service: chosen here, owned through claims (one key each, written and deleted
-// in the Service's own transaction, so no two Services ever share one and none leaks). An IP's claim is the
-// IPAddress object a real cluster keeps.
+// Allocates the cluster IPs and node ports of a Service. Each allocation is a store key that is
+// written and deleted in the Service's own transaction, so it can neither be shared nor leak. The
+// key of a cluster IP holds its IPAddress object, as in Kubernetes.
 import { createHash } from 'node:crypto';
 import { formatIp, parseIp } from '../../../apimachinery/ip.js';
 import { internalError } from '../../../apimachinery/api-error.js';
@@ -13,7 +13,7 @@ import { completeFamilies, type Families } from './ip-families.js';
 import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.js';
 import * as shape from './type-predicates.js';
 
-/** Below the root of the registry, as all claims' keys. */
+/** Allocation key prefixes are relative to the registry root. */
 export const addressPrefix = '/ipaddresses/';
 export const portPrefix = '/ranges/servicenodeports/';
 
@@ -113,7 +113,8 @@ async function allocatePorts(
   const usesNodePorts = text(spec, 'type') === 'NodePort' || shape.isLoadBalancer(spec);
   const needsHealth = shape.hasHealthCheckPort(spec);
   if (!usesNodePorts && !needsHealth) return [];
-  // A port for traffic and the one for health checks are two, also of one Service.
+  // The health check port is tracked separately, because it must differ from the Service's other
+  // node ports.
   const owned = new Set(old === undefined ? [] : shape.nodePortsOf(old));
   const health = integer(old, 'healthCheckNodePort');
   const wantsNew =
@@ -130,7 +131,7 @@ async function allocatePorts(
   return errors;
 }
 
-/** Ports given out so far in this request count as taken. */
+/** Treats ports that were allocated earlier in the same request as taken. */
 class PortPool {
   readonly #range: PortRange;
   readonly #taken: Set<string>;
@@ -144,7 +145,7 @@ class PortPool {
     this.#random = random;
   }
 
-  /** Why the port cannot be had; undefined: it is this Service's now. */
+  /** Reserves a specific port. Returns an error message if it is unavailable. */
   reserve(port: number): string | undefined {
     if (!this.#range.includes(port))
       return `provided port is not in the valid range. The range of valid ports is ${this.#range.text}`;
@@ -167,7 +168,7 @@ function allocateNodePorts(
 ): FieldError[] {
   const ports = children(spec, 'ports');
   const allocates = shape.allocatesNodePorts(spec);
-  /** The same port number over TCP and UDP shares a node port. */
+  /** Service ports with the same number share a node port across protocols. */
   const byNumber = new Map<number, number>();
   const reserved = new Set<number>();
   for (const [index, port] of ports.entries()) {
@@ -247,7 +248,7 @@ function addressClaim(service: KubeObject, address: string, all: string[]): Clai
   };
 }
 
-/** A port that several share is claimed for the first of them. */
+/** If several ports share a node port, a conflict is reported on the first of them. */
 function portClaims(service: KubeObject, spec: JsonObject): Claim[] {
   const { namespace = '', name = '', uid = '' } = service.metadata;
   const fields = new Map<number, string>();
@@ -264,7 +265,10 @@ function portClaims(service: KubeObject, spec: JsonObject): Claim[] {
   }));
 }
 
-/** A UUID that follows from the Service's, since claims are computed anew for each write. */
+/**
+ * Derives a UUID deterministically from the Service's UID, because allocations are recomputed on
+ * every write.
+ */
 function derivedUid(seed: string): string {
   const hex = createHash('sha256').update(seed).digest('hex');
   const variant = ((Number.parseInt(hex.slice(16, 17), 16) & 3) | 8).toString(16);

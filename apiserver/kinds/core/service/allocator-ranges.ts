@@ -1,5 +1,5 @@
-// Ranges that cluster IPs and node ports come from, and how a free one is picked: at random, from the upper part
-// first, so that addresses people choose by hand (the lower part, KEP-3070) stay free for them.
+// Picks free cluster IPs and node ports at random from their ranges. The upper band is used first,
+// which leaves the lower band free for manually chosen values (KEP-3070).
 import {
   cidrContains,
   cidrRange,
@@ -24,12 +24,12 @@ export class AddressRange {
     this.text = text;
     this.family = cidr.address.family === 4 ? 'IPv4' : 'IPv6';
     const { first, last } = cidrRange(cidr);
-    // The network's own address, and IPv4's broadcast address, are nobody's.
+    // The network address and the IPv4 broadcast address are never allocated.
     this.#first = first + 1n;
     this.#last = this.family === 'IPv4' ? last - 1n : last;
   }
 
-  /** In the network, whether or not it may be given out. */
+  /** Returns true if the address is in the CIDR, even if it cannot be allocated. */
   covers(address: string): boolean {
     const parsed = parseIp(address);
     return parsed !== undefined && cidrContains(this.#cidr, parsed);
@@ -42,7 +42,7 @@ export class AddressRange {
     );
   }
 
-  /** Undefined: all are taken. */
+  /** Returns a free address, or undefined if the range is full. */
   pick(taken: ReadonlySet<string>, random: () => number): string | undefined {
     const size = this.#last - this.#first + 1n;
     const reserved = BigInt(reservedSize(clamp(size), 16, 256));
@@ -78,7 +78,10 @@ export class PortRange {
     return port >= this.first && port <= this.last;
   }
 
-  /** `free`: the ports that nobody has taken, the same for all picks of one request. */
+  /**
+   * Returns a free port, or undefined if the range is full. Use the same `free` for all picks of
+   * one request.
+   */
   pick(free: FreePorts, random: () => number): number | undefined {
     const reserved = reservedSize(this.last - this.first + 1, 16, 128, 32);
     const border = this.first + reserved;
@@ -103,20 +106,20 @@ function pickBetween(
 }
 
 /**
- * Finds the next port that is not taken. Taken ports stay so: it remembers how far each run of them reaches, and steps over
- * a run once, however many ports are asked for.
+ * Finds the next free port. Caches where each run of taken ports ends, so that a run is scanned
+ * only once no matter how many ports are requested.
  */
 export class FreePorts {
   readonly #taken: ReadonlySet<string>;
-  /** From a taken port to a later one before which all are taken. */
+  /** Maps a taken port to a later port, such that all ports in between are taken too. */
   readonly #jumps = new Map<number, number>();
 
-  /** More may be taken at any time, none given back. */
+  /** Ports may be added to `taken` at any time, but must never be removed. */
   constructor(taken: ReadonlySet<string>) {
     this.#taken = taken;
   }
 
-  /** `port`, or the first free one above it, be it in the range or not. */
+  /** Returns the first free port at or above `port`, which may be outside the range. */
   from(port: number): number {
     const passed: number[] = [];
     let at = port;
@@ -133,13 +136,13 @@ export class FreePorts {
 
 const clamp = (size: bigint): number => Number(size > 2n ** 52n ? 2n ** 52n : size);
 
-/** Small ranges have no reserved part. */
+/** Returns the size of the lower band. Small ranges have none. */
 function reservedSize(size: number, min: number, max: number, fraction = 16): number {
   if (size <= min) return 0;
   return Math.min(Math.max(min, Math.floor(size / fraction)), max);
 }
 
-/** Steps enough to find a free one among any number of taken ones that fit in memory. */
+/** Enough steps to find a free address among as many taken ones as fit in memory. */
 const stepsMax = 2 ** 24;
 
 function scan(

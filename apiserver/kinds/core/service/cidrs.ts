@@ -1,5 +1,5 @@
-// The ranges that ServiceCIDRs offer: those that are ready and not on their way out. An address is taken from one only while that is so
-// (KEP-1880).
+// Finds the ranges to allocate cluster IPs from: those of ServiceCIDRs that are ready and not being
+// deleted (KEP-1880). An allocation commits only if that is still true.
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { unchanged } from '../../../storage/preconditions.js';
 import type { AllocationContext } from '../../resource.js';
@@ -10,11 +10,16 @@ export const addressManager = 'ipallocator.k8s.io';
 
 export interface OfferedRange {
   readonly range: AddressRange;
-  /** An address was taken from it. */
+  /**
+   * Call after allocating from the range. Makes the write conditional on an unchanged ServiceCIDR.
+   */
   readonly use: () => void;
 }
 
-/** `configured`: what counts before there is any ServiceCIDR. That of the cluster comes first. */
+/**
+ * Lists the ranges of the default ServiceCIDR first. Falls back to `configured` if no ServiceCIDR
+ * exists yet.
+ */
 export async function offeredRanges(
   { stored, guards }: AllocationContext,
   configured: readonly AddressRange[],

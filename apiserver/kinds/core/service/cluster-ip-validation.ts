@@ -1,5 +1,5 @@
-// What the addresses of a Service and their families must satisfy among themselves, and how far an update may change them. Whether the
-// cluster has ranges for them: ip-families.ts.
+// Validates that a Service's cluster IPs and IP families are consistent, and restricts how they may
+// be updated. ip-families.ts checks them against the cluster's configured ranges.
 import { parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { list, type Rule, unique } from '../../validation/validators.js';
@@ -40,7 +40,7 @@ export const checkAddressFields: Rule = (spec, at) => {
   }
 };
 
-/** `clusterIP` is the first of `clusterIPs`, for clients that know no other. */
+/** `clusterIP` must mirror `clusterIPs[0]`, for clients that predate dual-stack. */
 function checkFirst(spec: JsonObject, at: Place): void {
   const address = text(spec, 'clusterIP');
   const addresses = [...texts(spec, 'clusterIPs')];
@@ -52,7 +52,10 @@ function checkFirst(spec: JsonObject, at: Place): void {
     at.invalid('clusterIPs', addresses, 'first value must match `clusterIP`');
 }
 
-/** Only where the rest is right: what is wrong in itself is told instead, and by completeFamilies what the policy does not go with. */
+/**
+ * Skipped if the new values are invalid in themselves or conflict with `ipFamilyPolicy`, so that
+ * only those errors are reported.
+ */
 export const checkAddressesUpdate: Rule<KubeObject> = (service, at) => {
   const spec = shape.specOf(service);
   const old = shape.specOf(at.scope);
@@ -71,14 +74,17 @@ export const checkAddressesUpdate: Rule<KubeObject> = (service, at) => {
   const given = texts(spec, 'ipFamilies');
   const families = given.length === 0 ? addresses.map(shape.familyOf) : [...given];
   const before = texts(old, 'ipFamilies');
-  // Upstream shows the addresses where there are more or fewer families now.
+  // If the number of families changed, kube-apiserver shows the addresses instead.
   const shown = families.length === before.length ? families : addresses;
   if (changedAt(families, before).length > 0) at.invalid('spec.ipFamilies[0]', shown, fixed);
 };
 
 const fixed = 'may not change once set';
 
-/** Where as many are there as before; else only the first counts, a second may come and go. */
+/**
+ * Returns the indexes that changed. If the lengths differ, only the first entry is compared,
+ * because the secondary one may be added or removed.
+ */
 function changedAt(values: readonly string[], before: readonly string[]): number[] {
   const compared = values.length === before.length ? values : values.slice(0, 1);
   return [...compared.keys()].filter((index) => values[index] !== before[index]);

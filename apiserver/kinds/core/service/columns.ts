@@ -1,10 +1,10 @@
-// Cells of a Service, and the addresses of load balancers, which an Ingress has too.
+// Table columns for Services, and the load balancer address cell that Ingresses share.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { column, labelsOf, textAt, textOr, wide, withNameAndAge } from '../../columns/cells.js';
 import type { Column } from '../../resource.js';
 import { children, texts, integer } from '../../validation/field-accessors.js';
 
-/** Addresses of a load balancer, each once, sorted. */
+/** Returns the unique load balancer addresses, sorted. */
 export function balancerAddresses(object: JsonObject): string[] {
   const addresses = children(object, 'status', 'loadBalancer', 'ingress').map((item) =>
     textOr(textAt(item, 'hostname'), item, 'ip'),
@@ -29,7 +29,7 @@ function externalAddress(service: JsonObject): string {
   }
 }
 
-/** `80:30080/TCP,443/TCP` */
+/** Formats ports as `80:30080/TCP,443/TCP`. */
 function servicePorts(service: JsonObject): string {
   const ports = children(service, 'spec', 'ports').map((port) => {
     const nodePort = integer(port, 'nodePort');
@@ -51,5 +51,5 @@ export const serviceColumns: readonly Column[] = withNameAndAge(
   ),
   column('External-IP', 'Addresses reachable from outside.', externalAddress),
   column('Port(s)', 'Ports, with node ports after a colon.', servicePorts),
-  wide('Selector', 'Which pods the service sends to.', labelsOf('spec.selector')),
+  wide('Selector', 'Label selector for the backend pods.', labelsOf('spec.selector')),
 );

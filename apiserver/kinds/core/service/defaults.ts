@@ -1,4 +1,4 @@
-// Defaults of a Service. What follows from what it was before: prepare.ts.
+// Defaults for Services. Values that depend on the old object are set in prepare.ts.
 import { always, defaults, each, omitEmpty, when, whenEmpty } from '../../validation/defaults.js';
 import { text } from '../../validation/field-accessors.js';
 import * as shape from './type-predicates.js';

@@ -1,5 +1,6 @@
-// Which families of addresses a Service has, KEP-563: those it names, those of the addresses it names, and what the cluster has ranges
-// for. A headless one without a selector is free: others make its endpoints, so it needs no range.
+// Determines the IP families of a Service (KEP-563) from `ipFamilies`, its cluster IPs and the
+// cluster's configured ranges. A headless Service without a selector may use any family, because it
+// needs no range and its endpoints are managed externally.
 import type { FieldError } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import { isEmpty, text, texts } from '../../validation/field-accessors.js';
@@ -8,7 +9,7 @@ import * as shape from './type-predicates.js';
 import type { IpFamily } from './type-predicates.js';
 
 export interface Families {
-  /** That the cluster has ranges for, its default first. */
+  /** The families that the cluster has ranges for, starting with the default. */
   readonly families: readonly IpFamily[];
 }
 
@@ -17,7 +18,7 @@ const isFree = (spec: JsonObject): boolean => shape.isHeadless(spec) && isEmpty(
 const policyOf = (spec: JsonObject): string =>
   text(spec, 'ipFamilyPolicy') || (isFree(spec) ? 'RequireDualStack' : 'SingleStack');
 
-/** Fills in `ipFamilyPolicy` and `ipFamilies`; not for ExternalName. */
+/** Sets `ipFamilyPolicy` and `ipFamilies`. Must not be called for an ExternalName Service. */
 export function completeFamilies(
   spec: JsonObject,
   old: JsonObject | undefined,
@@ -39,7 +40,10 @@ export function completeFamilies(
   return at.errors;
 }
 
-/** It takes what is there, and has taken it: ranges that came or went since change nothing. */
+/**
+ * An unchanged PreferDualStack Service keeps its families, even if ranges were added or removed
+ * since.
+ */
 const isContent = (spec: JsonObject, old: JsonObject): boolean =>
   [spec, old].every((each) => text(each, 'ipFamilyPolicy') === 'PreferDualStack') &&
   ['clusterIPs', 'ipFamilies'].every((field) => shape.sameTexts(spec, old, field));
@@ -49,7 +53,7 @@ const lists = [
   { field: 'ipFamilies', released: 'IP family', several: 'IP families' },
 ];
 
-/** Whether the policy goes with how many addresses and families there are. */
+/** Checks that `ipFamilyPolicy` is consistent with the number of cluster IPs and families. */
 export function checkPolicy(spec: JsonObject, old: JsonObject | undefined, at: Place): void {
   const policy = policyOf(spec);
   const say = (why: string): void => {
@@ -65,7 +69,7 @@ export function checkPolicy(spec: JsonObject, old: JsonObject | undefined, at: P
   }
 }
 
-/** Those it names, and those of the addresses beyond them. */
+/** Returns `ipFamilies`, extended by the families of any additional cluster IPs. */
 function familiesOf(spec: JsonObject, served: readonly IpFamily[], at: Place): string[] {
   const families = [...texts(spec, 'ipFamilies')];
   const addresses = shape.isHeadless(spec) ? [] : texts(spec, 'clusterIPs');

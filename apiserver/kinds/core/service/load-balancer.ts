@@ -1,10 +1,25 @@
-// What a Service says of its load balancer, and what the load balancer reports in the status of a Service or an
-// Ingress. Part of validation.ts.
+// Validates the load balancer fields of a Service, and the load balancer status of a Service or
+// Ingress.
 import { parseIp } from '../../../apimachinery/ip.js';
 import { noneOf } from '../../validation/union-validators.js';
 import { type Fact, facts, given, list, optional, type Rule } from '../../validation/validators.js';
-import { asText, child, isEmpty, isSet, text, textMap, texts } from '../../validation/field-accessors.js';
-import { ip, oneOf, cidr, qualifiedName, subdomain, textThat } from '../../validation/value-validators.js';
+import {
+  asText,
+  child,
+  isEmpty,
+  isSet,
+  text,
+  textMap,
+  texts,
+} from '../../validation/field-accessors.js';
+import {
+  ip,
+  oneOf,
+  cidr,
+  qualifiedName,
+  subdomain,
+  textThat,
+} from '../../validation/value-validators.js';
 import * as shape from './type-predicates.js';
 
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
@@ -13,7 +28,7 @@ const sourceRange: Fact = (value, at) => {
   cidr(asText(value).trim(), at);
 };
 
-/** In a field, or, for old clients, in an annotation. */
+/** Validates the source ranges, from the field or from the legacy annotation. */
 export const checkSourceRanges: Rule = (service, at) => {
   const key = 'service.beta.kubernetes.io/load-balancer-source-ranges';
   const spec = shape.specOf(service);
@@ -40,7 +55,7 @@ export const notIp = textThat(
   'must be a DNS name, not an IP address',
 );
 
-/** An address or a host name of a load balancer, of a Service or an Ingress. */
+/** Validates one entry of `status.loadBalancer.ingress` in a Service or Ingress. */
 export const loadBalancerIngress = facts({
   ip: optional(ip),
   hostname: optional(subdomain, notIp),

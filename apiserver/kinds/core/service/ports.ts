@@ -1,5 +1,12 @@
-// The ports of a Service: told apart by name, number and node port. Numbers are handed out in allocation.ts.
-import { facts, given, optional, required, type Rule, unique } from '../../validation/validators.js';
+// Validates the ports of a Service, which must have unique names, numbers and node ports.
+import {
+  facts,
+  given,
+  optional,
+  required,
+  type Rule,
+  unique,
+} from '../../validation/validators.js';
 import { children, integer, text } from '../../validation/field-accessors.js';
 import { dnsLabel, port, portNumber, qualifiedName } from '../../validation/value-validators.js';
 const portFields = facts({ port: portNumber, targetPort: port, appProtocol: given(qualifiedName) });
@@ -28,6 +35,6 @@ export const checkPorts: Rule = (spec, at) => {
   });
 };
 
-/** Only a single port may go without. */
+/** The name is optional only if the Service has a single port. */
 const neededName = required(dnsLabel, unique);
 const ownName = optional(dnsLabel, unique);

@@ -1,5 +1,6 @@
-// A Service as its client means it. Manifests name neither addresses nor node ports, and are applied again and again: what they leave out
-// stays. Who changes only the type sends back what the old type had: that goes.
+// Prepares a Service for create and update. Manifests usually omit cluster IPs and node ports and
+// are applied repeatedly, so omitted allocations are preserved. A client that changes only the type
+// sends back the fields of the old type, so those are dropped.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
   children,
@@ -34,7 +35,7 @@ export function prepareServiceUpdate(service: KubeObject, old: KubeObject): void
   if (shape.isLoadBalancer(before) && !shape.isLoadBalancer(spec)) emptyStatus(service);
 }
 
-/** Clients older than clusterIPs know clusterIP alone, and send the list back as it was. */
+/** Clients that predate `clusterIPs` change only `clusterIP` and send the list back unchanged. */
 function settleAddresses(spec: JsonObject, before: JsonObject): void {
   const isListNew = !isEmpty(spec['clusterIPs']) && !shape.sameTexts(spec, before, 'clusterIPs');
   if (isListNew) return;
@@ -48,7 +49,7 @@ function settleFamilies(spec: JsonObject, before: JsonObject): void {
   if (isEmpty(spec['ipFamilies']) && shape.sameTexts(spec, before, 'clusterIPs'))
     copyField(spec, before, 'ipFamilies');
   if (text(spec, 'ipFamilyPolicy') !== 'SingleStack') return;
-  // To ask for one family is enough to give up the second.
+  // Setting SingleStack is enough to release the secondary IP and family.
   for (const field of ['clusterIPs', 'ipFamilies'])
     if (shape.sameTexts(spec, before, field)) spec[field] = texts(spec, field).slice(0, 1);
 }
@@ -74,11 +75,11 @@ function settleNodePorts(spec: JsonObject, before: JsonObject): void {
   }
 }
 
-/** Fields that only some Services have. */
+/** A group of fields that applies only to some Services. */
 interface Part {
   readonly isHad: (spec: JsonObject) => boolean;
   readonly fields: readonly string[];
-  /** Who leaves them out keeps them. */
+  /** If true, an update that omits the fields keeps their old values. */
   readonly isKept?: boolean;
 }
 

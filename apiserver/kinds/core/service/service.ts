@@ -1,4 +1,4 @@
-// The Service strategy over the configured ranges.
+// Creates the Service strategy for the configured cluster IP and node port ranges.
 import type { Kind } from '../../kind.js';
 import { against, againstOld } from '../../validation/validators.js';
 import { allocateService, claimsOf, type ServiceRanges } from './allocation.js';
@@ -11,7 +11,7 @@ import { checkServiceUpdate, service } from './validation.js';
 import { serviceWarnings } from './warnings.js';
 
 export interface ServiceConfig {
-  /** One or two CIDRs, of different families; the first one's is the default. */
+  /** One or two CIDRs of different IP families. The first determines the default family. */
   readonly serviceIpRanges: readonly string[];
   readonly nodePortRange: readonly [first: number, last: number];
 }

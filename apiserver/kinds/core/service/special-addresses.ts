@@ -1,5 +1,4 @@
-// Addresses that mean "this host" or "this link": no traffic may be sent there by an Endpoints, an EndpointSlice or
-// an external IP.
+// Rejects unspecified, loopback and link-local addresses, which must not receive Service traffic.
 import assert from 'node:assert/strict';
 import { cidrRange, parseCidr, parseIp } from '../../../apimachinery/ip.js';
 import type { Fact } from '../../validation/validators.js';
@@ -15,14 +14,14 @@ const special = [
   ],
 ].map(([v4 = '', v6 = '', message = '']) => ({ 4: rangeOf(v4), 6: rangeOf(v6), message }));
 
-/** Looked up once: an Endpoints may have 50,000 addresses. */
+/** Ranges are parsed once at startup, because an Endpoints object can have 50,000 addresses. */
 function rangeOf(text: string): { readonly first: bigint; readonly last: bigint } {
   const cidr = parseCidr(text);
   assert.ok(cidr, text);
   return cidrRange(cidr);
 }
 
-/** For Endpoints, EndpointSlices and external IPs. */
+/** Validates an address of an Endpoints object or EndpointSlice, or an external IP. */
 export const notSpecial: Fact = (value, at) => {
   const address = asText(value);
   const parsed = parseIp(address);

@@ -1,13 +1,21 @@
-// What a Service's type and policies imply: whether it has cluster IPs, node ports, a health check port.
+// Predicates that derive from a Service's type and policies whether it has cluster IPs, node ports
+// or a health check port.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
-import { child, children, integer, optionalFlag, text, texts } from '../../validation/field-accessors.js';
+import {
+  child,
+  children,
+  integer,
+  optionalFlag,
+  text,
+  texts,
+} from '../../validation/field-accessors.js';
 
 export const specOf = (service: JsonObject): JsonObject => child(service, 'spec') ?? {};
 
 export const isExternalName = (spec: JsonObject): boolean => text(spec, 'type') === 'ExternalName';
 export const isLoadBalancer = (spec: JsonObject): boolean => text(spec, 'type') === 'LoadBalancer';
 
-/** `clusterIP: None` */
+/** Returns true for a Service with `clusterIP: None`. */
 export function isHeadless(spec: JsonObject): boolean {
   const ips = texts(spec, 'clusterIPs');
   return ips.length === 1 && ips[0] === 'None';

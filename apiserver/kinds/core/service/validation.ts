@@ -1,5 +1,4 @@
-// What a Service must satisfy, by itself and against what it was before. Read next: ports.ts, load-balancer.ts,
-// cluster-ip-validation.ts.
+// Validates Services and updates to them.
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 import { dependingOn, noneOf } from '../../validation/union-validators.js';
 import {
@@ -12,8 +11,22 @@ import {
   type Rule,
   struct,
 } from '../../validation/validators.js';
-import { asText, integer, isEmpty, optionalText, text, textMap } from '../../validation/field-accessors.js';
-import { between, ip, labels, oneOf, portNumber, subdomain } from '../../validation/value-validators.js';
+import {
+  asText,
+  integer,
+  isEmpty,
+  optionalText,
+  text,
+  textMap,
+} from '../../validation/field-accessors.js';
+import {
+  between,
+  ip,
+  labels,
+  oneOf,
+  portNumber,
+  subdomain,
+} from '../../validation/value-validators.js';
 import { checkAddressesUpdate, checkAddressFields } from './cluster-ip-validation.js';
 import { checkLoadBalancer, checkSourceRanges } from './load-balancer.js';
 import { checkPorts } from './ports.js';
@@ -83,7 +96,7 @@ const checkTraffic: Rule = (spec, at) => {
       'may only be set for externally-accessible services',
     );
   const port = integer(spec, 'healthCheckNodePort');
-  // A missing one is allocated, so it is never required here.
+  // An unset port is allocated later, so it is never required here.
   if (port === 0) return;
   if (shape.hasHealthCheckPort(spec)) at.check('healthCheckNodePort', port, portNumber);
   else

@@ -1,4 +1,5 @@
-// Warnings of a Service: what is old, and fields that are ignored because of its type or because it has no address.
+// Warns about deprecated Service fields, and about fields that are ignored for the Service's type
+// or because it is headless.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { isSet, text, texts } from '../../validation/field-accessors.js';
 import { isExternalName, isHeadless, specOf } from './type-predicates.js';
