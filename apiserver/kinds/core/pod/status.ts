@@ -90,8 +90,8 @@ export const checkPodStatus: Rule<KubeObject> = (pod, at) => {
 };
 
 /**
- * A terminated container must stay terminated, unless its own or the Pod's restart policy restarts
- * it.
+ * A terminated container must stay terminated, unless it is a sidecar or the Pod's restart policy
+ * restarts it.
  */
 const checkTransitions: Rule<KubeObject> = (status, at) => {
   const spec = child(at.scope, 'spec');
