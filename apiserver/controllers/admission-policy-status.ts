@@ -1,5 +1,6 @@
-// Tells in the status of a ValidatingAdmissionPolicy where its expressions do not fit the objects that it is for: they are compiled once
-// more, with the types of those in place of "anything". kube-controller-manager's controller of this name does the same.
+// Type-checks the expressions of each ValidatingAdmissionPolicy against the schemas of the
+// resources that it matches, and writes the warnings to `status.typeChecking`. Equivalent to
+// kube-controller-manager's validatingadmissionpolicy-status-controller.
 import { types, type Type } from '../cel/checker/types.js';
 import { compile, CompileError, type Declared } from '../cel/environment.js';
 import { Pace } from '../cel/compile-budget.js';
@@ -7,7 +8,15 @@ import { policyExpressions } from '../cel/policy-expressions.js';
 import { declaredType } from '../cel/schema/declared-type.js';
 import { parseApiVersion, type JsonObject, type KubeObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
-import { child, children, ensure, integer, text, textMap, texts } from '../kinds/validation/field-accessors.js';
+import {
+  child,
+  children,
+  ensure,
+  integer,
+  text,
+  textMap,
+  texts,
+} from '../kinds/validation/field-accessors.js';
 import { cacheOf, type RestDeps } from '../rest/rest-deps.js';
 import { inform } from '../storage/informer.js';
 import { inLaterTurns, laterTurn } from '../../runtime/scheduler/yield.js';
@@ -106,7 +115,7 @@ const typeOfKind = (rest: RestDeps, resource: Resource | undefined): Type =>
     ? types.dyn
     : declaredType(typeOf(resource.schema, rest.types), resource.kind);
 
-/** Those that the policy names. One that says "all" is checked with none. */
+/** Returns the resources that the policy names explicitly. Wildcards are not type-checked. */
 function kindsOf({ catalog }: RestDeps, spec: JsonObject): readonly Resource[] {
   const found = new Set<Resource>();
   for (const rule of children(spec, 'matchConstraints', 'resourceRules')) {

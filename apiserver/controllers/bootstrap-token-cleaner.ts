@@ -1,5 +1,9 @@
-// Deletes bootstrap tokens whose time is over. kube-controller-manager's controller of this name does the same.
-import { bootstrapData, bootstrapTokenType, expiryOf } from '../auth/authentication/bootstrap-token.js';
+// Deletes expired bootstrap token Secrets. Equivalent to kube-controller-manager's token cleaner.
+import {
+  bootstrapData,
+  bootstrapTokenType,
+  expiryOf,
+} from '../auth/authentication/bootstrap-token.js';
 import { cacheOf } from '../rest/rest-deps.js';
 import { inform } from '../storage/informer.js';
 import type { ControllerContext } from './framework/types.js';

@@ -1,6 +1,6 @@
-// The ConfigMap kube-system/extension-apiserver-authentication: what another API server of the cluster needs to know its users: the
-// authorities of client certificates, and which proxies are believed. Each server adds what it knows, and what has run out
-// or was withdrawn goes.
+// Maintains the ConfigMap kube-system/extension-apiserver-authentication, from which extension API
+// servers read the client CA bundle and the front proxy settings. Each server merges in its own
+// values. Expired and retired CA certificates are removed.
 import { X509Certificate } from 'node:crypto';
 import { cacheOf } from '../rest/rest-deps.js';
 import { textMap } from '../kinds/validation/field-accessors.js';
@@ -42,7 +42,7 @@ export async function startAuthenticationInfo(context: ControllerContext): Promi
     const map = found.read();
     const known = combined(textMap(map, 'data'), rootCa.authenticationInfo, clock.now());
     const data = await inLaterTurns(known, signal);
-    // Who was faster is looked at again.
+    // After a conflict, the other writer's change triggers another reconcile.
     if (!equalJson(map['data'] ?? {}, data)) await unlessGone(client.update({ ...map, data }));
   };
   const queue = new WorkQueue(look, context);
@@ -65,11 +65,16 @@ const lists = ['username', 'uid', 'group']
   .map((name) => `requestheader-${name}-headers`)
   .concat('requestheader-extra-headers-prefix', 'requestheader-allowed-names');
 
-/** Whoever may write the map can fill it with a megabyte. */
+/**
+ * Limits on the work per step and per list, because a client with write access can put a megabyte
+ * in the ConfigMap.
+ */
 const certificatesPerStep = 100;
 const listLengthMax = 64 * 1024;
 
-/** What both know; the lists are JSON. */
+/**
+ * Returns the union of the stored and the local data. The header and name lists are JSON arrays.
+ */
 export function* combined(there: Data, own: Data, nowMs: number): Steps<Data> {
   const data: Record<string, string> = {};
   for (const name of [...certificates, ...lists]) {
@@ -94,7 +99,10 @@ function* certificatesOf(texts: readonly string[], own: string, nowMs: number): 
   return [...found].join('');
 }
 
-/** Every server knows the authorities of all: one of that name which is not among its `own` was withdrawn. */
+/**
+ * Returns true unless the certificate is invalid, expired or retired. Every server knows all of the
+ * cluster's own CAs, so one with that subject that is missing from `own` has been retired.
+ */
 function isGood(pem: string, own: string, nowMs: number): boolean {
   try {
     const { subject, validTo } = new X509Certificate(pem);

@@ -1,5 +1,6 @@
-// A ClusterRole with an aggregationRule has the rules of all that its selectors choose, each once, in the order of their names.
-// kube-controller-manager's controller of this name does the same.
+// Sets the rules of each ClusterRole that has an aggregationRule to the deduplicated rules of the
+// ClusterRoles that it selects, ordered by role name. Equivalent to kube-controller-manager's
+// clusterrole-aggregation-controller.
 import { rbacGroup } from '../auth/authorization/rbac/rbac-authorizer.js';
 import { equalJson, stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type KubeObject } from '../apimachinery/kube-object.js';
@@ -46,7 +47,7 @@ export async function startRoleAggregation(context: ControllerContext): Promise<
     tell: ({ path, after }) => {
       if (after !== undefined && selectorsOf(after.read()).length > 0) aggregated.add(path);
       else aggregated.delete(path);
-      // Whichever role has changed, any of them may have chosen it.
+      // Any aggregated role may select the role that changed.
       for (const name of aggregated) queue.add(name, name);
     },
   }).synced;

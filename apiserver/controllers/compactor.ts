@@ -1,21 +1,22 @@
-// Compactor: forgets history older than the interval, as kube-apiserver does: every five minutes down to the revision of
-// five minutes ago. Watches and continue tokens from before then get 410. API servers that share a store agree by
-// kube-apiserver's own key: a round is done by whoever moves its version on, with the revision it saw a round before.
+// Compacts the store's history as kube-apiserver does: every five minutes by default, up to the
+// revision of the previous round. Older watches and continue tokens then get 410 Gone. API servers
+// that share a store coordinate through `compact_rev_key`: the one that increments the key's
+// version performs the round.
 import { StoreError, type Clock, type KeyValueStore, type Revision } from '../../store/index.js';
 
 export const compactEveryMs = 5 * 60_000;
 
-/** Outside the registry, where kube-apiservers look for it; its value is the revision the store was at. */
+/** The key that kube-apiserver uses, outside /registry. Its value is the revision to compact to. */
 const roundKey = new TextEncoder().encode('compact_rev_key');
 
 interface Round {
-  /** The version of the key: how many rounds there were. */
+  /** The key's version, which counts the rounds so far. */
   readonly number: number;
-  /** What the next round may forget. */
+  /** The revision that the next round compacts to. */
   readonly revision: Revision;
 }
 
-/** `everyMs` 0: never. */
+/** Starts periodic compaction. An interval of 0 disables it. */
 export function startCompactor(
   store: KeyValueStore,
   clock: Clock,
@@ -28,11 +29,11 @@ export function startCompactor(
   const round = async (): Promise<void> => {
     try {
       const { next, target } = await takeTurn(store, last);
-      // Kept whatever becomes of this round: one refused compaction must not be the last.
+      // Saved before compacting, so that one failed compaction does not block all later ones.
       last = next;
       if (target > 0) await store.compact(target);
     } catch (error) {
-      // Somebody else compacted further, or the store has no leader now: the next round tries again.
+      // Another server compacted further, or the store has no leader. The next round retries.
       if (!(error instanceof StoreError)) throw error;
     }
     if (!signal.aborted) arm();
@@ -50,7 +51,10 @@ export function startCompactor(
   void round();
 }
 
-/** `target`: to be compacted now; 0: another server did, or it is the first round. */
+/**
+ * Tries to claim the next round. `target` is the revision to compact to, or 0 in the first round or
+ * if another server claimed it.
+ */
 async function takeTurn(
   store: KeyValueStore,
   { number, revision: seen }: Round,

@@ -1,5 +1,6 @@
-// Deletes Events that nobody has written to for an hour. For kube-apiserver its etcd does that, by a lease on each; here they count for
-// quotas as long as they are there, so they go as all objects do.
+// Deletes Events an hour, by default, after their last write. kube-apiserver uses etcd leases for
+// this. Here Events count against quotas while they exist, so they are deleted through the API like
+// other objects.
 import { children, text } from '../kinds/validation/field-accessors.js';
 import { ApiError } from '../apimachinery/api-error.js';
 import { parseTime } from '../apimachinery/time.js';
@@ -13,7 +14,7 @@ import { ownClient, refOf, unlessGone } from './framework/client.js';
 export const eventCleanerName = 'event-cleaner';
 export const eventTtlMs = 3600 * 1000;
 
-/** So much longer than they should an Event may stay. */
+/** The interval between scans, and so the longest that an Event can outlive its TTL. */
 export const lookEveryMs = 5 * 60_000;
 
 export function startEventCleaner(context: ControllerContext): void {
@@ -45,16 +46,19 @@ async function clean(context: ControllerContext): Promise<void> {
     try {
       await unlessGone(client.delete(refOf(events, namespace, name), options));
     } catch (error) {
-      // Whoever keeps one keeps no others.
+      // A rejected deletion must not stop the others.
       if (!(error instanceof ApiError)) throw error;
     }
   });
 }
 
-/** The clock of the server that took the last write may be so far ahead of this one. */
+/** The tolerated clock skew of the server that handled the last write. */
 const aheadMsMax = 60_000;
 
-/** Most are new, which their metadata tells. What clients say of the time to come is not so. */
+/**
+ * Returns the time of an Event's last write. A recent creationTimestamp avoids decoding the Event.
+ * Client-supplied timestamps in the future are ignored.
+ */
 function lastWritten(entry: StoredEntry, now: number, enough: number): number {
   const created = parseTime(entry.metadata.creationTimestamp ?? '') ?? 0;
   if (created >= enough) return created;

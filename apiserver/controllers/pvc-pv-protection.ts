@@ -1,6 +1,7 @@
-// Takes the finalizers of apiserver/kinds/storage/protection-finalizers.ts off what is to be deleted, once nobody uses it: a claim that
-// a scheduled Pod mounts stays, and so do a bound volume and a class that claims or volumes name.
-// kube-controller-manager's three protection controllers do the same.
+// Removes the protection finalizer from a terminating PersistentVolumeClaim, PersistentVolume or
+// VolumeAttributesClass once it is unused. A PVC is in use while a scheduled Pod mounts it, a PV
+// while it is bound, and a class while a PVC or PV names it. Equivalent to
+// kube-controller-manager's three protection controllers.
 import { child, children, text } from '../kinds/validation/field-accessors.js';
 import { storageFinalizers } from '../kinds/storage/protection-finalizers.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -15,9 +16,9 @@ interface Protection {
   readonly name: string;
   readonly group: string;
   readonly plural: string;
-  /** Whose changes may set one free. */
+  /** The resources whose objects can keep a protected object in use. */
   readonly users: readonly string[];
-  /** `user`: one of those, in the same namespace if it has one. */
+  /** Returns true if `user` references `object`. It is from the same namespace, if there is one. */
   readonly uses: (user: KubeObject, object: KubeObject) => boolean;
 }
 
@@ -67,7 +68,7 @@ async function protect(context: ControllerContext, protection: Protection): Prom
   const finalizer = storageFinalizers[plural];
   if (resource === undefined || finalizer === undefined) return;
   const client = controllerClient(rest, controller);
-  /** On their way out, and used. */
+  /** The paths of terminating objects that are still in use. */
   const waiting = new Set<string>();
   const release = async (path: string): Promise<void> => {
     const object = (await cacheOf(rest, resource).get(path, { type: 'fresh' }))?.read();

@@ -1,5 +1,5 @@
-// The default roles and bindings get back what somebody took from them, at each start, unless their annotation says that they are
-// to stay as they are. What was added to them stays.
+// Restores missing rules and subjects of the default RBAC roles and bindings at each start, unless
+// their autoupdate annotation is false. Added rules and subjects are kept.
 import { missingRules } from '../auth/authorization/rbac/escalation-check.js';
 import { readRules } from '../auth/authorization/rbac/policy-rule.js';
 import { autoUpdate, defaultRbac } from '../bootstrap/default-rbac.js';
@@ -13,7 +13,9 @@ import type { ControllerContext } from './framework/types.js';
 import { ownClient, refOf, unlessGone } from './framework/client.js';
 import { WorkQueue } from './framework/work-queue.js';
 
-/** Nobody waits for it: a cluster that nobody has spoiled has them all. */
+/**
+ * Runs in the background. Startup need not wait, because an unmodified cluster has all defaults.
+ */
 export function startStandingRoles(context: ControllerContext): void {
   const restoreAll = async (): Promise<void> => {
     for (const wanted of defaultRbac()) await restore(context, wanted);
@@ -32,7 +34,7 @@ async function restore({ rest }: ControllerContext, wanted: KubeObject): Promise
   const client = ownClient(rest, 'rbac-defaults');
   const ref = refOf(resource, namespace, name);
   if (wanted['roleRef'] !== undefined && !equalJson(found['roleRef'], wanted['roleRef'])) {
-    // A binding never changes its role.
+    // roleRef is immutable, so the binding is recreated.
     await unlessGone(client.delete(ref, { preconditions: { uid: found.metadata.uid ?? '' } }));
     await seedMissing(rest, [wanted]);
     return;

@@ -1,5 +1,5 @@
-// The table of controllers: a new one is its file and a row. Each runs on the elected leader only, from scratch in every
-// term (apiserver/controllers/framework/leader-election.ts).
+// The registry of all controllers. To add one, add an entry here. Controllers run only on the
+// elected leader, and restart from scratch in each leadership term.
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
 import { alike } from '../bootstrap/seed.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -19,7 +19,10 @@ import { alwaysLeading, whileLeading, type Leadership } from './framework/leader
 import { defaultAccount, startDefaultAccounts } from './service-account/default-service-account.js';
 import { startNamespaceCleaner } from './namespace/namespace-deletion.js';
 import { rootCaMap, startRootCaPublisher } from './namespace/root-ca-publisher.js';
-import { oldTokenCleanerName, startOldTokenCleaner } from './service-account/legacy-token-cleaner.js';
+import {
+  oldTokenCleanerName,
+  startOldTokenCleaner,
+} from './service-account/legacy-token-cleaner.js';
 import { startPolicyTypeChecks } from './admission-policy-status.js';
 import { quotaControllerName, startResourceQuotas } from './resource-quota/resource-quotas.js';
 import { aggregationName, startRoleAggregation } from './cluster-role-aggregation.js';
@@ -29,7 +32,10 @@ import { protectionControllers } from './pvc-pv-protection.js';
 import { startStandingRoles } from './rbac-reconciler.js';
 import { startKubernetesService, startSystemNamespaces } from './system-objects.js';
 import { startTokenCleaner } from './bootstrap-token-cleaner.js';
-import { migratorName, startStorageMigrations } from './storage-version-migration/storage-migration.js';
+import {
+  migratorName,
+  startStorageMigrations,
+} from './storage-version-migration/storage-migration.js';
 
 const inSystem = (make: (namespace: string) => KubeObject): KubeObject[] =>
   systemNamespaces.map(({ metadata }) => make(metadata.name ?? ''));
@@ -86,18 +92,22 @@ const controllers: readonly Controller[] = [
 ];
 
 export const ownControllers = controllers.filter(({ isOwn }) => isOwn === true);
-/** Those that --controllers switches. */
+/** The controllers that --controllers can enable or disable. */
 export const otherControllers = controllers.filter(({ isOwn }) => isOwn !== true);
 
 export interface ControllersOptions extends Settings {
   readonly rest: RestDeps;
   readonly signal: AbortSignal;
   readonly leadership?: Leadership;
-  /** For the log: one could not begin and will try again, or its work fails again and again. */
+  /**
+   * Called when a controller fails to start, which is retried, or when its work fails repeatedly.
+   */
   readonly failed?: (controller: string, error: unknown, about?: string) => void;
 }
 
-/** Resolves when all of them have begun, if this server leads now. */
+/**
+ * Runs the controllers while this server leads. If it leads now, resolves once all have started.
+ */
 export async function startControllers(
   options: ControllersOptions,
   which: readonly Controller[] = otherControllers,
@@ -106,7 +116,7 @@ export async function startControllers(
   const { clock } = rest;
   const starting = which.map(({ name, start }) => {
     const report = (error: unknown, about?: string): void => {
-      // What was at work when the server stopped has not failed.
+      // Errors caused by shutdown are not reported.
       if (!signal.aborted) failed?.(name, error, about);
     };
     const begin = async (term: AbortSignal): Promise<void> =>

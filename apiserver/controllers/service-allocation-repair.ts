@@ -1,6 +1,7 @@
-// A Service keeps what it has claimed: its cluster IPs, whose IPAddresses anybody may delete, and its node ports. What is missing
-// is written again, as kube-apiserver's repair loops have it; else another Service could be given the same one. Each term begins
-// with a look at all Services: nobody heard of what went while nobody led, and kube-apiserver notes node ports elsewhere.
+// Restores missing cluster IP and node port allocations of Services, like kube-apiserver's repair
+// loops. A client can delete an IPAddress, and another Service could then get the same IP. Each
+// leadership term starts with a full scan, because deletions are missed while there is no leader
+// and kube-apiserver records node ports in a different format.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
@@ -19,7 +20,7 @@ import { prefixEnd, type Op } from '../../store/index.js';
 import type { ControllerContext } from './framework/types.js';
 import { WorkQueue } from './framework/work-queue.js';
 
-/** Resolves when every Service has what it claims. */
+/** Resolves when every Service's allocations exist. */
 export async function startServiceClaims(context: ControllerContext): Promise<void> {
   const { rest } = context;
   const services = rest.catalog.find('', 'v1', 'services');
@@ -42,13 +43,16 @@ export async function startServiceClaims(context: ControllerContext): Promise<vo
   if (rest.layout.layout === 'kubernetes') await releaseStalePorts(rest, services);
 }
 
-/** A kube-apiserver on the same store deletes Services without deleting their node port claims. */
+/**
+ * Releases unused node port allocations. A kube-apiserver on the same store does not delete them
+ * when it deletes a Service.
+ */
 async function releaseStalePorts(rest: RestDeps, services: Resource): Promise<void> {
   const prefix = encodeKey(rest.layout.root + portPrefix);
   const { kvs } = await guarded(rest.store.range({ key: prefix, end: prefixEnd(prefix) }));
   const ports = await portsInBitmap(rest.store, rest.layout.root);
   if (ports === undefined) return;
-  // The Services are read after the claims, so every claim that is in use has its Service here.
+  // Services are read after the allocations, so every allocation in use has its Service here.
   const cache = cacheOf(rest, services);
   await cache.ready({ type: 'fresh' });
   const used = new Set(ports.map((port) => `${rest.layout.root}${portPrefix}${port}`));
@@ -65,13 +69,13 @@ async function releaseStalePorts(rest: RestDeps, services: Resource): Promise<vo
   }
 }
 
-/** Paths of the Services that lack something. */
+/** Yields the paths of the Services that have a missing allocation. */
 async function* lackingClaims(rest: RestDeps, services: Resource): AsyncGenerator<string> {
   const cache = cacheOf(rest, services);
   await cache.ready({ type: 'fresh' });
   const all = cache.all();
   if (all.length === 0) return;
-  // Read after the Services: what goes from now on is told.
+  // Allocations are read after the Services. The informer reports any later deletion.
   const taken = new Set<string>();
   for (const prefix of [addressPrefix, portPrefix].map((below) => rest.layout.root + below))
     for (const name of await claimedBelow(rest.store, prefix)) taken.add(prefix + name);
@@ -83,7 +87,7 @@ async function* lackingClaims(rest: RestDeps, services: Resource): AsyncGenerato
 }
 
 async function restoreClaims(rest: RestDeps, services: Resource, path: string): Promise<void> {
-  // Another try: somebody has changed the Service meanwhile.
+  // Retries if the Service changes concurrently.
   for (let isDone = false; !isDone;) {
     const service = await cacheOf(rest, services).get(path, { type: 'fresh' });
     const claims = service === undefined ? [] : claimsOf(rest, services, service);
@@ -100,7 +104,9 @@ async function restoreClaims(rest: RestDeps, services: Resource, path: string): 
   }
 }
 
-/** What somebody else has by now stays theirs. */
+/**
+ * Writes an allocation unless it exists, so that another Service's allocation is not overwritten.
+ */
 function putIfAbsent(rest: RestDeps, claim: HeldClaim): Op {
   const key = encodeKey(claim.key);
   const value = new TextEncoder().encode(stringifyJson(asNew(rest, claim.value)));
@@ -111,7 +117,7 @@ function putIfAbsent(rest: RestDeps, claim: HeldClaim): Op {
   };
 }
 
-/** An IPAddress that comes back is another one. */
+/** Gives a recreated IPAddress a new UID and creation time. */
 function asNew(rest: RestDeps, value: JsonObject): JsonObject {
   const metadata = child(value, 'metadata');
   if (metadata === undefined) return value;
@@ -124,7 +130,7 @@ function claimsOf(rest: RestDeps, services: Resource, entry: StoredEntry): reado
   try {
     return claims?.(entry.parse()) ?? [];
   } catch {
-    // Somebody wrote past the API what is no Service.
+    // The stored value is not a valid Service; it was written directly to the store.
     return [];
   }
 }

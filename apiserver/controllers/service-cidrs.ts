@@ -1,5 +1,6 @@
-// A ServiceCIDR is ready once this controller has seen it, and goes only when no address would be left without a range: its IPAddresses
-// are inside another one, or there are none (KEP-1880). kube-controller-manager's controller of this name does the same.
+// Marks each ServiceCIDR Ready, and holds its finalizer until every IPAddress in it is deleted or
+// covered by another ServiceCIDR (KEP-1880). Equivalent to kube-controller-manager's
+// service-cidr-controller.
 import { setCondition, type Condition } from '../crd/conditions.js';
 import { parseCidr } from '../apimachinery/ip.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
@@ -17,7 +18,7 @@ import { controllerClient, onlyWhile, refOf, unlessGone } from './framework/clie
 import { WorkQueue } from './framework/work-queue.js';
 
 export const serviceCidrsName = 'service-cidr-controller';
-/** Its role is bound to this one. */
+/** The ServiceAccount to which the controller's role is bound. */
 const account = 'service-cidrs-controller';
 
 const ready: Condition = {
@@ -39,7 +40,7 @@ export function startServiceCidrs(context: ControllerContext): void {
   const ranges = rest.catalog.find('networking.k8s.io', 'v1', 'servicecidrs');
   const addresses = rest.catalog.find('networking.k8s.io', 'v1', 'ipaddresses');
   if (ranges === undefined || addresses === undefined) return;
-  /** On their way out. */
+  /** The names of the ServiceCIDRs that are being deleted. */
   const leaving = new Set<string>();
   const queue = new WorkQueue((name: string) => settle(rest, ranges, addresses, name), context, 1);
   const lookAgain = (): void => {
@@ -52,7 +53,7 @@ export function startServiceCidrs(context: ControllerContext): void {
       if (after?.parse().metadata.deletionTimestamp === undefined) leaving.delete(path);
       else leaving.add(path);
       if (after !== undefined) queue.add(path, path);
-      // A new one may take over the addresses of others.
+      // A new ServiceCIDR may cover the addresses of a terminating one.
       lookAgain();
     },
   });
@@ -99,7 +100,7 @@ async function settle(
 const isLeaving = (entry: StoredEntry): boolean =>
   entry.parse().metadata.deletionTimestamp !== undefined;
 
-/** An address of a Service lies in it, and in none of the others. */
+/** Returns true if a Service's IP address is in this ServiceCIDR and in none of the others. */
 async function isNeeded(
   rest: RestDeps,
   addresses: Resource,
@@ -119,13 +120,13 @@ async function isNeeded(
   return false;
 }
 
-/** Somebody may have written past the API what is no range. */
+/** Skips invalid CIDRs, which may have been written directly to the store. */
 const rangesOf = (object: KubeObject): readonly AddressRange[] =>
   texts(object, 'spec', 'cidrs')
     .filter((cidr) => parseCidr(cidr) !== undefined)
     .map((cidr) => new AddressRange(cidr));
 
-/** False: it is so already. */
+/** Adds the finalizer. Returns false if it is present or the object is being deleted. */
 function hold({ metadata }: KubeObject): boolean {
   const { finalizers = [], deletionTimestamp } = metadata;
   if (deletionTimestamp !== undefined || finalizers.includes(serviceCidrFinalizer)) return false;

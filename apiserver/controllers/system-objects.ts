@@ -1,5 +1,5 @@
-// What every cluster has, and clients in it rely on, comes back when somebody deletes it: the Service `kubernetes` with all that
-// belongs to it, and the namespaces of the system. As often as kube-apiserver looks.
+// Recreates the `kubernetes` Service, its endpoints and the system namespaces if they are deleted,
+// at the same intervals as kube-apiserver.
 import { systemNamespaces } from '../bootstrap/bootstrap.js';
 import { publishAddress } from '../bootstrap/kubernetes-service.js';
 import { seedMissing } from '../bootstrap/seed.js';
@@ -17,7 +17,7 @@ export async function startKubernetesService(context: ControllerContext): Promis
   void repeat(context, addressEveryMs, () => publishAddress(rest, address));
 }
 
-/** They were there when the server began (bootstrap.ts). */
+/** Starts with a delay, because bootstrap has just created the namespaces. */
 export function startSystemNamespaces(context: ControllerContext): void {
   void repeat(context, namespacesEveryMs, () => seedMissing(context.rest, systemNamespaces));
 }
@@ -33,7 +33,7 @@ async function repeat(
     try {
       await work();
     } catch {
-      // The store does not answer now; the next time tells.
+      // The store is unavailable. The next interval retries.
     }
   }
 }

@@ -1,5 +1,5 @@
-// Approves what kubelets ask for when they join, or renew their certificate, if their role lets them: nobody has to be awake for that.
-// kube-controller-manager's controller of this name does the same.
+// Automatically approves kubelet client CSRs, for bootstrap and renewal, if the requesting user is
+// authorized. Equivalent to kube-controller-manager's CSR approving controller.
 import type { Attributes } from '../../auth/authorization/authorizer.js';
 import { child, text, texts } from '../../kinds/validation/field-accessors.js';
 import {
@@ -13,7 +13,13 @@ import type { UserInfo } from '../../apimachinery/user-info.js';
 import { readCertificateRequest } from '../../pki/csr.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerClient } from '../framework/client.js';
-import { changeRequest, followRequests, group, hasCondition, withCondition } from './csr-helpers.js';
+import {
+  changeRequest,
+  followRequests,
+  group,
+  hasCondition,
+  withCondition,
+} from './csr-helpers.js';
 import { refusalOf } from './signers.js';
 
 const messages: Readonly<Record<CertificateRight, string>> = {
@@ -21,7 +27,10 @@ const messages: Readonly<Record<CertificateRight, string>> = {
   nodeclient: 'Auto approving kubelet client certificate after SubjectAccessReview.',
 };
 
-/** An authorizer may go by it: a token for few things is to bring no certificate for all. */
+/**
+ * Returns the requester's `extra` attributes. An authorizer may depend on them, and a scoped token
+ * must not obtain an unrestricted certificate.
+ */
 const extraOf = (request: KubeObject): UserInfo['extra'] =>
   Object.fromEntries(
     Object.keys(child(request, 'spec', 'extra') ?? {}).map((key) => [

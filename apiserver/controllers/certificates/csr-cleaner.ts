@@ -1,5 +1,6 @@
-// Deletes requests for certificates that nobody needs any more: an hour after they were decided, a day if nobody did.
-// kube-controller-manager's controller of this name does the same.
+// Deletes CSRs an hour after they were approved, denied or failed, after a day if they are still
+// pending, or once their certificate has expired. Equivalent to kube-controller-manager's CSR
+// cleaner.
 import { X509Certificate } from 'node:crypto';
 import { children, text } from '../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';

@@ -1,4 +1,4 @@
-// What the controllers of CertificateSigningRequests share.
+// Helpers shared by the CertificateSigningRequest (CSR) controllers.
 import { children, ensure, text } from '../../kinds/validation/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
@@ -10,7 +10,7 @@ import { WorkQueue } from '../framework/work-queue.js';
 
 export const group = 'certificates.k8s.io';
 
-/** `work` is asked about each request, and again after each change. */
+/** Calls `reconcile` for every CSR, and again whenever it changes. */
 export async function followRequests(
   context: ControllerContext,
   work: (request: KubeObject) => Promise<void>,
@@ -32,7 +32,10 @@ export async function followRequests(
   }).synced;
 }
 
-/** Of this very request: who may ask for certificates may ask for another one by the same name, which nobody has judged. */
+/**
+ * Updates a CSR only if its UID is unchanged. A client could otherwise replace it with an unchecked
+ * CSR of the same name.
+ */
 export const changeRequest = (
   client: LocalClient,
   judged: KubeObject,

@@ -1,5 +1,5 @@
-// Signs the approved requests of Kubernetes' own signers with the server's authority. What it cannot sign gets the condition Failed.
-// kube-controller-manager's controller of this name does the same.
+// Signs approved CSRs for the built-in signers with the server's CA. A CSR that cannot be signed
+// gets the Failed condition. Equivalent to kube-controller-manager's CSR signing controller.
 import { X509Certificate } from 'node:crypto';
 import { ensure, integer, text, texts } from '../../kinds/validation/field-accessors.js';
 import { formatTime } from '../../apimachinery/time.js';
@@ -15,7 +15,7 @@ import { refusalOf, signers } from './signers.js';
 export const signingName = 'certificatesigningrequest-signing-controller';
 
 const yearSeconds = 365 * 24 * 3600;
-/** Clocks of those who check it may run behind. */
+/** Certificates are backdated to tolerate clock skew on the verifying side. */
 const backdateMs = 5 * 60 * 1000;
 
 export async function startSigning(context: ControllerContext): Promise<void> {
@@ -52,7 +52,7 @@ export async function startSigning(context: ControllerContext): Promise<void> {
       });
       return;
     }
-    const message = why ?? 'the subject can be read in two ways';
+    const message = why ?? 'the subject is ambiguous';
     await tell((now) => {
       withCondition(
         now,
@@ -75,7 +75,10 @@ function grantOf(request: KubeObject, asked: CertificateRequest, nowMs: number):
   };
 }
 
-/** What was judged are the names that this server will find in it. */
+/**
+ * Returns true if the authenticator will read the same common name and organizations from the
+ * certificate that were validated in the request.
+ */
 function isAsRead(certificate: string, asked: CertificateRequest): boolean {
   const names = subjectNames(new X509Certificate(certificate).toLegacyObject().subject);
   return (

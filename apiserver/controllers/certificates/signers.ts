@@ -1,9 +1,9 @@
-// Kubernetes' own signers, and what each lets a request ask for.
-// Source: https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers
+// The built-in Kubernetes signers and the restrictions that each places on a CSR. See
+// https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers
 import { kubeletClient } from '../../kinds/validation/signer-name.js';
 import type { CertificateRequest, SortOfName } from '../../pki/csr.js';
 
-/** What is wrong with the request; undefined: nothing. */
+/** Returns an error message, or undefined if the signer accepts the request. */
 type Signer = (request: CertificateRequest, usages: readonly string[]) => string | undefined;
 
 const signing = 'digital signature';
@@ -28,7 +28,10 @@ const foreignName = ({ commonName }: CertificateRequest): string | undefined =>
     ? undefined
     : 'subject common name does not begin with system:node:';
 
-/** A node asks for all that there are, but that only some keys can encrypt. */
+/**
+ * A kubelet must request exactly these usages. Key encipherment is optional, because only some key
+ * types support it.
+ */
 function wrongUsages(usages: readonly string[], wanted: string): string | undefined {
   const asked = new Set(usages);
   asked.delete(encrypting);
@@ -65,12 +68,12 @@ export const signers: Readonly<Record<string, Signer>> = {
     foreignName(request),
 };
 
-/** Why a signer does not sign what was approved; undefined: it does. */
+/** Returns the reason that a signer rejects a request, or undefined if it accepts it. */
 export function refusalOf(
   signerName: string,
   request: CertificateRequest,
   usages: readonly string[],
 ): string | undefined {
   const signer = signers[signerName];
-  return signer === undefined ? 'there is no such signer' : signer(request, usages);
+  return signer === undefined ? 'unknown signer' : signer(request, usages);
 }

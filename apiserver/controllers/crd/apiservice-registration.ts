@@ -1,6 +1,7 @@
-// Keeps an APIService for each group version that definitions serve: made with the first of them, gone with the last.
-// What somebody else made under such a name stays. Each write rests on the definitions it was decided by, which a reset may
-// bring back at any moment. kube-apiserver's crd-autoregister controller does the same.
+// Maintains an APIService for each group version that a CRD serves, like kube-apiserver's
+// crd-autoregister controller. APIServices created by clients are left alone. Each write is
+// conditional on the CRDs that it was based on, because a cluster reset can restore them at any
+// time.
 import { notFound } from '../../apimachinery/api-error.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
@@ -21,9 +22,9 @@ import { WorkQueue } from '../framework/work-queue.js';
 import { nothingNewer, type ToldDefinitions } from './observed-crds.js';
 
 interface Serving {
-  /** Of the definition. */
+  /** The CRD's revision. */
   readonly revision: number;
-  /** Of the APIServices it needs. */
+  /** The names of the APIServices that the CRD needs. */
   readonly names: ReadonlySet<string>;
 }
 
@@ -31,7 +32,7 @@ export class CrdApiServices {
   readonly #rest: RestDeps;
   readonly #told: ToldDefinitions;
   readonly #queue: WorkQueue<GroupVersion>;
-  /** By the definition's name. */
+  /** Keyed by CRD name. */
   readonly #serving = new Map<string, Serving>();
 
   constructor(context: ControllerContext, told: ToldDefinitions) {
@@ -45,7 +46,7 @@ export class CrdApiServices {
     this.#followServices(context);
   }
 
-  /** A definition has changed; undefined: it is gone. */
+  /** Handles a CRD change. `object` is undefined if the CRD was deleted. */
   look(name: string, object: KubeObject | undefined, revision = 0): void {
     const before = this.#serving.get(name)?.names ?? new Set();
     const served = object === undefined ? [] : servedBy(object);
@@ -56,7 +57,10 @@ export class CrdApiServices {
     for (const one of before) if (!now.has(one)) this.#add(one);
   }
 
-  /** Those that lost their group while nobody led, and those that somebody deleted. */
+  /**
+   * Watches APIServices, to remove those orphaned while there was no leader and to recreate deleted
+   * ones.
+   */
   #followServices(context: ControllerContext): void {
     const { catalog } = this.#rest;
     inform({
@@ -92,7 +96,7 @@ export class CrdApiServices {
     await unlessGone(client.delete(service, { preconditions: { uid } }));
   }
 
-  /** Any that serves the group version. */
+  /** Returns the key and revision of any CRD that serves the APIService's group version. */
   #definitionFor(service: string): KeyCondition | undefined {
     for (const [name, { names, revision }] of this.#serving) {
       if (!names.has(service)) continue;
@@ -101,7 +105,10 @@ export class CrdApiServices {
     return undefined;
   }
 
-  /** For each try of a write: when it is right no more, whoever changed that has asked for another look. */
+  /**
+   * Builds the precondition for each write attempt. Throws if the decision is out of date; the
+   * change that invalidated it has already queued another reconcile.
+   */
   #asDecided(service: string, isNeeded: boolean): Guard {
     const definition = this.#definitionFor(service);
     if (isNeeded !== (definition !== undefined)) throw notFound(this.#told.resource, service);
@@ -110,7 +117,7 @@ export class CrdApiServices {
 }
 
 async function make(client: LocalClient, service: KubeObject): Promise<void> {
-  await unlessGone(client.create(service)); // a 409: it is there
+  await unlessGone(client.create(service)); // A conflict means that it already exists.
   const tell = (found: KubeObject): boolean => {
     const isOurs = found.metadata.labels?.[managedLabel] === 'true';
     if (!isOurs || child(found, 'status')?.['conditions'] !== undefined) return false;

@@ -1,5 +1,5 @@
-// The controllers of CustomResourceDefinitions: names and status (establishing.ts), deletion (finalizer.ts) and APIServices,
-// fed with every definition and its changes. On the elected leader only; serving them is every server's (crd-serving.ts).
+// Starts the CRD controllers for naming and establishing, finalizing, and APIService registration,
+// all fed by one informer. They run only on the leader; every server serves CRDs itself.
 import { cacheOf } from '../../rest/rest-deps.js';
 import { inform } from '../../storage/informer.js';
 import { CrdApiServices } from './apiservice-registration.js';
@@ -8,7 +8,7 @@ import type { ControllerContext } from '../framework/types.js';
 import { CrdEstablisher } from './establishing.js';
 import { definitionsOf } from './crd-serving.js';
 
-/** Resolves when all definitions have been looked at once. */
+/** Resolves once every existing CRD has been delivered to the controllers. */
 export async function startDefinitionControllers(context: ControllerContext): Promise<void> {
   const { rest } = context;
   const definitions = definitionsOf(rest);

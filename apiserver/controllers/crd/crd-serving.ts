@@ -1,6 +1,6 @@
-// Custom resources: follows the CustomResourceDefinitions and keeps catalog, types and caches in step with those that
-// are established. Rows change in the very step in which the cache learns of the definition, so whoever reads
-// `Established` finds the resource served. On every server; status and deletion are crd-controllers.ts'.
+// Watches CRDs and keeps the resource registry, type registry and watch caches in sync with the
+// established ones. A resource is registered synchronously with the cache update, so a client that
+// sees `Established` finds it served. Runs on every server.
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { readDefinition, type CustomDefinition } from '../../crd/crd.js';
@@ -10,23 +10,26 @@ import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { inform } from '../../storage/informer.js';
 
-/** Resolves when every established definition is served. */
+/** Resolves when every established CRD is served. */
 export const serveDefinitions = (rest: RestDeps, signal: AbortSignal): Promise<void> =>
   new CustomResources(rest, definitionsOf(rest), signal).follow();
 
 export function definitionsOf({ catalog }: RestDeps): Resource {
   const definitions = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
-  if (definitions === undefined) throw new Error('definitions are not served');
+  if (definitions === undefined) throw new Error('customresourcedefinitions are not served');
   return definitions;
 }
 
-/** Types and rows are made of each: a definition of 40 KB takes 3 ms, and a hundred of them must not come in one turn. */
+/**
+ * The work factor for processing a CRD. Building the schemas and descriptors of a 40 KB CRD takes 3
+ * ms, so a hundred must not be processed in one event-loop iteration.
+ */
 const compileEffort = 16;
 
 interface Served {
   readonly definition: CustomDefinition;
   readonly made: CustomRows;
-  /** What the rows were made from. */
+  /** The serialized inputs of `built`, used to skip rebuilding when they are unchanged. */
   readonly source: string;
 }
 
@@ -36,7 +39,7 @@ class CustomResources {
   readonly #signal: AbortSignal;
   readonly #served = new Map<string, Served>();
   readonly #states = new Map<string, DefinitionState>();
-  /** Group versions that are built in: their rows are not to be covered. */
+  /** The built-in group versions, which a CRD must not shadow. */
   readonly #builtIn: ReadonlySet<string>;
 
   constructor(rest: RestDeps, definitions: Resource, signal: AbortSignal) {
@@ -46,7 +49,7 @@ class CustomResources {
     this.#builtIn = new Set(rest.catalog.all().map(({ group, version }) => `${group}/${version}`));
   }
 
-  /** Resolves when all there are have been looked at. */
+  /** Starts watching. Resolves once all existing CRDs have been processed. */
   follow(): Promise<void> {
     return inform({
       cache: () => cacheOf(this.#rest, this.#definitions),
@@ -71,7 +74,8 @@ class CustomResources {
     const wasTerminating = this.#states.get(name)?.isTerminating ?? false;
     this.#states.set(name, { key, revision, isTerminating });
     this.#serve(name, object);
-    if (isTerminating !== wasTerminating) this.#rest.catalog.renew(); // discovery shows it
+    // Discovery reflects the terminating state.
+    if (isTerminating !== wasTerminating) this.#rest.catalog.renew();
   }
 
   #serve(name: string, object: KubeObject): void {
@@ -106,7 +110,10 @@ class CustomResources {
     this.#served.set(name, { definition: served, made, source });
   }
 
-  /** Whoever may write a status can say there that the definition has got the kind of another: that one keeps its schema. */
+  /**
+   * Returns a unique kind for schema names. A client that can write a CRD's status could claim
+   * another CRD's kind, and must not overwrite that CRD's schema.
+   */
   #typeKindOf({ group, names, typeKind }: CustomDefinition): string {
     const isTaken = [...this.#served.values()].some(
       ({ definition: other }) => other.group === group && other.typeKind === typeKind,

@@ -1,5 +1,5 @@
-// CrdEstablisher: gives each definition its names and, once it has them all, establishes it. Definitions of one group
-// are settled one after the other, each knowing what the ones before got. Runs on the elected leader only.
+// Accepts the names of each CRD and marks it Established once all are accepted. The CRDs of a group
+// are reconciled sequentially, so each sees the names accepted before it. Runs only on the leader.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
@@ -30,7 +30,7 @@ import { nothingNewer, type ToldDefinitions } from './observed-crds.js';
 
 interface Known {
   readonly group: string;
-  /** What it has got, as last seen or as last written here. */
+  /** The accepted names, as last observed or last written by this controller. */
   accepted: CustomNames;
 }
 
@@ -41,7 +41,7 @@ export class CrdEstablisher {
   readonly #queue: WorkQueue<string>;
   readonly #known = new Map<string, Known>();
   readonly #unsettled = new Set<string>();
-  /** What the names that are being given away were judged by. */
+  /** The preconditions of the write in progress. */
   #judgedBy: readonly Guard[] = [];
 
   constructor(context: ControllerContext, told: ToldDefinitions) {
@@ -53,11 +53,11 @@ export class CrdEstablisher {
       await told.synced();
       await this.#settle(group);
     };
-    // One at a time: each write relies on there being no other.
+    // A single worker, because each write assumes that no other is in progress.
     this.#queue = new WorkQueue(settle, context, 1);
   }
 
-  /** A definition has changed; undefined: it is gone. */
+  /** Handles a CRD change. `object` is undefined if the CRD was deleted. */
   look(name: string, object: KubeObject | undefined): void {
     if (object === undefined) {
       this.#release(name);
@@ -71,7 +71,7 @@ export class CrdEstablisher {
     this.#queue.add(group, group);
   }
 
-  /** Its names are free: those who wanted them are asked again. */
+  /** Frees the names of a deleted CRD and requeues the other CRDs of its group. */
   #release(name: string): void {
     const gone = this.#known.get(name);
     this.#known.delete(name);
@@ -124,13 +124,16 @@ export class CrdEstablisher {
     await unlessGone(this.#client.change(ref, change, { subresource: 'status' }));
   }
 
-  /** Names are free or taken by what has been seen: a leader of before may still be giving some away. */
+  /**
+   * Requires that no CRD is newer than those observed, because a former leader may still be
+   * accepting names.
+   */
   #asSeen(name: string): Guard {
     return onlyWhile(this.#told.resource, name, nothingNewer(this.#rest, this.#told));
   }
 }
 
-/** Nothing left to do: it has what it asks for and says so. */
+/** Returns true if the CRD has its requested names and its conditions are up to date. */
 function isSettled(object: KubeObject, { names, acceptedNames }: CustomDefinition): boolean {
   if (!equalJson(namesObject(names), namesObject(acceptedNames))) return false;
   if (conditionOf(object, 'NamesAccepted') === undefined) return false;
@@ -143,7 +146,7 @@ function isSettled(object: KubeObject, { names, acceptedNames }: CustomDefinitio
   );
 }
 
-/** Only what is there and not so any more is taken away. */
+/** Sets or removes the NonStructuralSchema condition. Returns true if it changed. */
 function noteStructure(object: KubeObject, now: string): boolean {
   if (!mayLackStructure(object)) return false;
   const condition = structureCondition(object);
@@ -151,7 +154,7 @@ function noteStructure(object: KubeObject, now: string): boolean {
   return removeCondition(object, nonStructural);
 }
 
-/** Definitions in the community's groups say where they were reviewed. */
+/** Sets the API approval condition on CRDs in the k8s.io and kubernetes.io groups. */
 function noteApproval(object: KubeObject, now: string, group: string): boolean {
   if (!isProtectedGroup(group)) return false;
   const value = object.metadata.annotations?.[approvalAnnotation] ?? '';

@@ -1,5 +1,5 @@
-// CrdCleaner: a definition that is being deleted goes after its instances. Deletes them all, waits for those that
-// finalizers hold, then takes the definition's own finalizer away. apiextensions' finalizing controller does the same.
+// Finalizes a terminating CRD: deletes its custom resources, waits for their finalizers, then
+// removes the CRD's own finalizer. Equivalent to the CRD finalizer of apiextensions-apiserver.
 import { AdmissionChain } from '../../admission/chain.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
@@ -30,7 +30,9 @@ export class CrdCleaner {
   readonly #context: ControllerContext;
   readonly #client: LocalClient;
   readonly #queue: WorkQueue<string>;
-  /** Storage path of the instances -> the definition that waits for them to go. */
+  /**
+   * Maps the storage path of custom resources to the name of the CRD that awaits their deletion.
+   */
   readonly #waiting = new Map<string, string>();
 
   constructor(context: ControllerContext, definitions: Resource) {
@@ -64,14 +66,14 @@ export class CrdCleaner {
     this.#waiting.set(path, name);
     await this.#say(name, inProgress);
     const seen = await cacheOf(this.#rest, this.#definitions).get(name, { type: 'fresh' });
-    // A reset has brought it back, and its instances are nothing to wait for.
+    // The CRD no longer exists or a cluster reset restored it, so there is nothing to wait for.
     if (seen?.read().metadata.deletionTimestamp === undefined) {
       this.#waiting.delete(path);
       return;
     }
     const guard = onlyWhile(this.#definitions, name, seen);
     const left = await sweep(this.#rest, this.#clientOf(stored, guard), [stored]);
-    // Whoever removes the last finalizer wakes this up again.
+    // The removal of a remaining object queues the CRD again.
     if (left.length > 0) {
       await restAfter(left, this.#context);
       throwObjection(left);
@@ -81,7 +83,10 @@ export class CrdCleaner {
     await this.#release(name, String(seen.revision), completed);
   }
 
-  /** The row that serves the stored version, so that its watchers see their objects go; else one made for the purpose. */
+  /**
+   * Returns the served resource for the storage version, so that its watchers see the deletions. If
+   * that version is not served, returns a temporary descriptor.
+   */
   #storedRow(object: KubeObject): Resource | undefined {
     const { caches, convertByWebhook, types } = this.#rest;
     const { stored } = customResources(readDefinition(object), {
@@ -91,20 +96,21 @@ export class CrdCleaner {
     });
     if (stored === undefined) return undefined;
     const served = this.#servedRow(stored);
-    // Nobody is to find this one in the place of a row that is served.
+    // Evicts any cache for the temporary descriptor, so that it is never used for a served one.
     if (served === undefined) caches.remove(stored);
     return served ?? stored;
   }
 
-  /** A built-in resource of the same name is served in its place, and has nothing to do with it. */
+  /** Returns the served custom resource. Ignores a built-in resource that shadows it. */
   #servedRow({ group, version, plural }: Resource): Resource | undefined {
     const row = this.#rest.catalog.find(group, version, plural);
     return row?.isCustom === true ? row : undefined;
   }
 
   /**
-   * Deletes instances as long as their definition is on its way out. No webhook or policy is asked: an operator's are often gone
-   * before its definitions, and nobody could get rid of these.
+   * Returns a client whose deletes succeed only while the CRD is unchanged. It bypasses admission,
+   * because an operator's webhooks are often removed before its CRDs, which could then never be
+   * deleted.
    */
   #clientOf(stored: Resource, guard: Guard): LocalClient {
     const catalog = this.#servedRow(stored) ? this.#rest.catalog : new Catalog([stored]);
@@ -141,7 +147,7 @@ export class CrdCleaner {
   }
 }
 
-/** And waits for this controller. */
+/** Returns true if the CRD is being deleted and still has this controller's finalizer. */
 const isLeaving = ({ metadata: { deletionTimestamp, finalizers } }: KubeObject): boolean =>
   deletionTimestamp !== undefined && finalizers?.includes(cleanupFinalizer) === true;
 

@@ -1,5 +1,6 @@
-// Which of the names a definition asks for it gets: those no other definition of its group has. A definition keeps
-// what it once got. apiextensions' naming condition controller does the same.
+// Decides which of a CRD's requested names are accepted: those that no other CRD in its group uses.
+// A name that was accepted earlier stays accepted. Equivalent to the naming condition controller of
+// apiextensions-apiserver.
 import { quote } from '../../apimachinery/api-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Condition } from '../../crd/conditions.js';
@@ -10,7 +11,7 @@ export interface Naming {
   readonly condition: Condition;
 }
 
-/** `others`: what the group's other definitions have got. */
+/** Computes the accepted names. `others` holds those of the other CRDs in the group. */
 export function settleNames(
   asked: CustomNames,
   had: CustomNames,
@@ -67,7 +68,7 @@ function conflictOf(reason: string, names: readonly string[]): Condition {
   return { type: 'NamesAccepted', status: 'False', reason, message };
 }
 
-/** As status.acceptedNames; absent lists stay absent. */
+/** Converts names to the JSON form of `status.acceptedNames`, omitting empty fields. */
 export const namesObject = (names: CustomNames): JsonObject => ({
   plural: names.plural,
   ...(names.singular === '' ? {} : { singular: names.singular }),

@@ -1,20 +1,20 @@
-// What the controllers of definitions have been told, as the ground of what they write.
+// The CRD state that the controllers have observed, on which their writes are conditional.
 import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import type { RangeCondition } from '../../storage/preconditions.js';
 
 export interface ToldDefinitions {
   readonly resource: Resource;
-  /** Resolves when all definitions have been looked at once. */
+  /** Resolves once every existing CRD has been delivered. */
   readonly synced: () => Promise<void>;
   /**
-   * Of the newest one told. Not the cache's: that is ahead while a reset's definitions, which it has already, are still
-   * being told.
+   * The revision of the newest delivered CRD. The cache's own revision can be ahead of it while the
+   * CRDs restored by a cluster reset are still being delivered.
    */
   readonly revision: () => number;
 }
 
-/** No definition has been written but those that were told. */
+/** Returns the condition that no CRD has been written since the last one observed. */
 export const nothingNewer = (
   { layout }: RestDeps,
   { resource, revision }: ToldDefinitions,

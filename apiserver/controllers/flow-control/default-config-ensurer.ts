@@ -1,6 +1,7 @@
-// The flow schemas and priority levels that every cluster has are kept as kube-apiserver keeps them, at the start and each minute.
-// What was deleted comes back. The two mandatory ones of each kind are always as the server has them; the others follow it
-// until their annotation says that they are somebody's own. One that the server has no more goes.
+// Maintains the default FlowSchemas and PriorityLevelConfigurations as kube-apiserver does, at
+// startup and every minute. Deleted objects are recreated, and obsolete defaults are deleted. The
+// two mandatory objects of each kind are always reset; the suggested ones are reset unless their
+// autoupdate annotation is false.
 import { seed } from '../../bootstrap/seed.js';
 import {
   autoUpdate,
@@ -23,7 +24,7 @@ export const flowControlGroup = 'flowcontrol.apiserver.k8s.io';
 const manager = 'api-priority-and-fairness-config-producer-v1';
 const everyMs = 60_000;
 
-/** They are there from the first moment (bootstrap.ts), so the start of a server does not look. */
+/** Runs until aborted. Startup does not wait for it, because bootstrap writes the defaults. */
 export async function keepStandingFlowControl(context: ControllerContext): Promise<void> {
   const queue = new WorkQueue(() => restoreAll(context.rest), context, 1);
   while (!context.signal.aborted) {
@@ -68,7 +69,7 @@ async function restore(
     await unlessGone(client.delete(refOf(resource, undefined, name), { preconditions }));
     return;
   }
-  // Without the annotation, one whose spec nobody has changed yet follows.
+  // Without the annotation, an object is auto-updated only if its spec has never been changed.
   const follows = mandatory.has(name) || (saysFollow ?? found.metadata.generation === 1);
   const spec = follows ? standingSpec(wanted, found) : child(found, 'spec');
   if (saysFollow === follows && equalJson(spec, child(found, 'spec'))) return;
@@ -78,10 +79,10 @@ async function restore(
   await unlessGone(client.update(whole));
 }
 
-/** Undefined: it does not say. */
+/** Parses the autoupdate annotation. Returns undefined if it is missing or invalid. */
 function followsServer(object: KubeObject): boolean | undefined {
   const value = textMap(object, 'metadata', 'annotations')[autoUpdate] ?? '';
-  // As Go reads a boolean.
+  // The values that Go's strconv.ParseBool accepts.
   if (/^(?:1|t|T|true|TRUE|True)$/.test(value)) return true;
   return /^(?:0|f|F|false|FALSE|False)$/.test(value) ? false : undefined;
 }

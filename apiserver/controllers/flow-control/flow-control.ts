@@ -1,5 +1,5 @@
-// What keeps flow schemas and priority levels in order. It begins a moment after the server: a start has other things to do, and they
-// are in order then.
+// Starts the API Priority and Fairness (APF) controllers. They start after a short delay to keep
+// them out of server startup, when bootstrap has just written the default configuration.
 import { pause } from '../../../store/index.js';
 import type { ControllerContext } from '../framework/types.js';
 import { tellOfLevels } from './schema-status.js';

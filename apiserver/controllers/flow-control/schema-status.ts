@@ -1,4 +1,5 @@
-// Each flow schema tells in its status whether the priority level exists that it leads to: without one it counts for no request.
+// Maintains the Dangling condition of each FlowSchema. A FlowSchema whose
+// PriorityLevelConfiguration does not exist matches no requests.
 import { dangling } from '../../kinds/flowcontrol/bootstrap-config.js';
 import { setCondition } from '../../crd/conditions.js';
 import { text } from '../../kinds/validation/field-accessors.js';
@@ -32,7 +33,7 @@ export function tellOfLevels(context: ControllerContext): void {
     await unlessGone(client.change(ref, tell, { subresource: 'status' }));
   };
   const queue = new WorkQueue(judge, context, 1);
-  /** By name: the level each leads to. */
+  /** Maps each FlowSchema's name to the name of its priority level. */
   const leadsTo = new Map<string, string>();
   inform({
     ...context,

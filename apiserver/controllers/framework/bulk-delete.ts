@@ -1,5 +1,6 @@
-// Sweep: deletes all objects of some kinds, in one namespace or everywhere, many at a time, and tells what stays behind:
-// held by finalizers, a grace period, or somebody who objects. What is on its way out already is not asked again.
+// Deletes all objects of the given resources concurrently, in one namespace or in all. Reports the
+// objects that remain because of finalizers, a grace period or a rejected deletion. Objects that
+// are already terminating are not deleted again.
 import { ApiError, staleObject } from '../../apimachinery/api-error.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import type { Resource } from '../../kinds/resource.js';
@@ -16,12 +17,14 @@ import { isRefusal, refOf, type ObjectRef } from './client.js';
 export interface Left {
   readonly resource: Resource;
   readonly finalizers: readonly string[];
-  /** Why it cannot be deleted: a webhook or a policy says no, or does not answer. */
+  /** The error that rejected the deletion, such as a denial or timeout in a webhook or policy. */
   readonly objection?: ApiError;
 }
 
 const pageSize = 5_000;
-/** Of a kind. Then the rest of it waits for another time; other kinds go on. */
+/**
+ * After this many rejections for one resource, its other objects are skipped until the next pass.
+ */
 const objectionsMax = 100;
 
 export async function sweep(
@@ -52,12 +55,15 @@ export async function sweep(
   return left;
 }
 
-/** Few are looked at again at once. */
+/** Up to this many remaining objects, the next pass is not delayed. */
 const fewMax = 100;
 const restMsEach = 0.5;
 const restMaxMs = 10_000;
 
-/** Each change among those that are left asks for another look at all of them: it comes after several times what one takes. */
+/**
+ * Delays the next pass in proportion to the number of remaining objects, because each change to one
+ * of them triggers another pass over all.
+ */
 export async function restAfter(
   { length }: readonly Left[],
   { clock, signal }: Pick<ControllerContext, 'clock' | 'signal'>,
@@ -65,14 +71,20 @@ export async function restAfter(
   if (length > fewMax) await pause(clock, Math.min(length * restMsEach, restMaxMs), signal);
 }
 
-/** Nothing that happens here says when they change their mind: it has to be tried again. */
+/**
+ * Throws the first deletion error, so that the work queue retries. No event signals that a webhook
+ * or policy would now allow the deletion.
+ */
 export function throwObjection(left: readonly Left[]): void {
   for (const { objection } of left) if (objection !== undefined) throw objection;
 }
 
 const mark = Buffer.from('"deletionTimestamp"');
 
-/** The finalizers of what is being deleted already; undefined: it is not, or cannot be read. */
+/**
+ * Returns the finalizers of a terminating object, or undefined if it is not terminating or cannot
+ * be decoded.
+ */
 function heldBy(entry: StoredEntry | undefined): readonly string[] | undefined {
   try {
     if (entry === undefined || !viewOf(entry.bytes).includes(mark)) return undefined;
@@ -86,7 +98,7 @@ function heldBy(entry: StoredEntry | undefined): readonly string[] | undefined {
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, length);
 
-/** Undefined: it is gone. */
+/** Deletes one object. Returns undefined if it no longer exists. */
 async function deleteOne(
   rest: RestDeps,
   client: LocalClient,
@@ -101,7 +113,7 @@ async function deleteOne(
     if (error instanceof ApiError && isRefusal(error))
       return { resource, finalizers: [], objection: error };
     if (code === 404) return undefined;
-    // No finalizer can hold what is no object; its key would keep the namespace for ever.
+    // An undecodable value has no finalizers, and its key would block the namespace forever.
     if (code === 500 && (await removeUnreadable(rest, ref))) return undefined;
     if (error instanceof ApiError && !isOfAll(error))
       return { resource, finalizers: [], objection: error };
@@ -110,14 +122,17 @@ async function deleteOne(
 }
 
 /**
- * What would befall all others as well: the owner is not as it was, or the store has no time. The code alone does not tell: a webhook
- * may refuse with any.
+ * Returns true for an error that would affect every deletion: a failed precondition, or an
+ * overloaded store. The status code is not enough, because a webhook may deny with any code.
  */
 const isOfAll = ({ code, cause, message }: ApiError): boolean =>
   code === 409 ? message.endsWith(staleObject) : busy.has(code) && cause instanceof StoreError;
 const busy: ReadonlySet<number> = new Set([429, 503, 504]);
 
-/** A value that somebody wrote past the API, as long as it is still there. False: it is an object, or was just written. */
+/**
+ * Deletes an undecodable value directly from the store. Returns false if it decodes, is absent or
+ * was just rewritten.
+ */
 async function removeUnreadable(
   rest: RestDeps,
   { resource, namespace, name }: ObjectRef,
@@ -149,7 +164,7 @@ async function* contentOf(
   kinds: readonly Resource[],
   namespace: string | undefined,
 ): AsyncGenerator<ObjectRef> {
-  // Most kinds have nothing here: all are asked at once.
+  // Most resources have no objects here, so all first pages are fetched concurrently.
   const first = await Promise.all(
     kinds.map((resource) => {
       const prefix = rest.layout.prefix(resource, namespace);
@@ -171,7 +186,7 @@ async function* contentOf(
 
 interface Page {
   readonly keys: readonly string[];
-  /** Where the next one begins, if there is one. */
+  /** The start key of the next page, if there is one. */
   readonly next: string | undefined;
 }
 

@@ -1,4 +1,5 @@
-// How controllers call the API: as everybody does, each as a user of its own who owns what it sets under its own name.
+// In-process API clients for controllers. Requests take the normal request path, and each
+// controller has its own field manager.
 import { ApiError, conflict, staleObject } from '../../apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { ChangeOptions, LocalClient } from '../../apimachinery/local-client-types.js';
@@ -9,7 +10,10 @@ import type { RestCall } from '../../rest/rest-request.js';
 import type { RestDeps } from '../../rest/rest-deps.js';
 import { unchanged, type Condition, type Guard } from '../../storage/preconditions.js';
 
-/** One of kube-controller-manager's, with the service account that the default roles are bound to. */
+/**
+ * Returns a client for a kube-controller-manager controller. It authenticates as the ServiceAccount
+ * to which the default RBAC roles are bound.
+ */
 export const controllerClient = (
   rest: RestDeps,
   name: string,
@@ -23,11 +27,11 @@ const serviceAccount = (name: string): UserInfo => ({
   extra: {},
 });
 
-/** One of those that belong to the API server itself, without which it does not serve what it should. */
+/** Returns a client with the API server's own identity, for its built-in controllers. */
 export const ownClient = (rest: RestDeps, name: string, guards?: RestCall['guards']): LocalClient =>
   localClient(rest, apiServer, { manager: name, guards });
 
-/** One object, as controllers and the client name it. */
+/** Identifies one object for a controller and its client. */
 export interface ObjectRef {
   readonly resource: Resource;
   readonly apiVersion: string;
@@ -49,8 +53,9 @@ export const refOf = (
 });
 
 /**
- * For writes to others that are only right while an object is as it was seen: a leader of before may be late with them, and a
- * cluster that was reset has the object again. Anything newer refuses them (409), and is looked at by itself.
+ * Returns a precondition that makes writes to other objects fail with 409 Conflict once this object
+ * has changed. It fences late writes from a former leader, and writes after a cluster reset has
+ * restored the object. The change itself triggers another reconcile.
  */
 export const onlyWhile = (resource: Resource, name: string, seen: Condition): Guard => ({
   ...unchanged(seen),
@@ -58,9 +63,10 @@ export const onlyWhile = (resource: Resource, name: string, seen: Condition): Gu
 });
 
 /**
- * A change that is only right while the object is as it was seen: what was found out about it may not hold for what a reset has
- * brought back since, or somebody has changed. Whoever follows the object comes by it again. Gives the resourceVersion that it
- * has then; undefined: it is another by now.
+ * Updates an object only if it still has `resourceVersion`, because a decision based on that
+ * version may not hold after a concurrent write or a cluster reset. The newer version triggers
+ * another reconcile.
+ * @returns the resulting resourceVersion, or undefined if the object was changed or deleted.
  */
 export async function changeAsSeen(
   client: LocalClient,
@@ -76,11 +82,14 @@ export async function changeAsSeen(
   return (await unlessGone(client.change(ref, changeSeen, options)))?.metadata.resourceVersion;
 }
 
-/** A webhook may refuse with any code, also with that of an object that is gone. */
+/** Recognizes a webhook denial by its message. A webhook may use any status code, including 404. */
 export const isRefusal = ({ message }: ApiError): boolean =>
   message.startsWith('admission webhook ');
 
-/** Undefined: the object is gone, or another one has its name by now. */
+/**
+ * Returns undefined instead of throwing on 404 NotFound or 409 Conflict, which mean that the object
+ * was deleted, changed or replaced. Webhook denials are still thrown.
+ */
 export async function unlessGone<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call;

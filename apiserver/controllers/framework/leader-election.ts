@@ -1,19 +1,22 @@
-// Leadership: whether this server is the one whose controllers run. In a cluster of embedded stores that is the store's
-// leader; over a shared etcd, who holds a lease key. At most one server runs them; for a moment (a cut-off leader) two
-// may believe so, which is harmless: what the controllers write is decided by compares at the store.
+// Leader election for controllers. With embedded stores the Raft leader runs them; with a shared
+// etcd, the holder of a lease does. A partitioned leader may briefly overlap with its successor,
+// which is safe because controller writes are conditional transactions.
 import { setMaxListeners } from 'node:events';
 import type { Clock, StoreNode } from '../../../store/index.js';
 
 export interface Leadership {
   readonly isLeader: boolean;
-  /** Called after every change of `isLeader` (and perhaps without one); returns how to stop listening. */
+  /**
+   * Subscribes to changes of `isLeader`; spurious calls are possible. Returns a function that
+   * unsubscribes.
+   */
   onChange(listener: () => void): () => void;
 }
 
-/** A server that is alone. */
+/** The leadership of a standalone server. */
 export const alwaysLeading: Leadership = { isLeader: true, onChange: () => () => undefined };
 
-/** Who leads the store leads here too: the controllers' reads and writes are local then. */
+/** Ties leadership to the Raft leader, so that the controllers' reads and writes are local. */
 export const leadershipOf = (node: Pick<StoreNode, 'isLeader' | 'onLeaderChange'>): Leadership => ({
   get isLeader() {
     return node.isLeader;
@@ -27,17 +30,20 @@ export const leadershipOf = (node: Pick<StoreNode, 'isLeader' | 'onLeaderChange'
 export interface Duty {
   readonly leadership: Leadership;
   readonly clock: Clock;
-  /** Ends the duty for good. */
+  /** Stops the task permanently. */
   readonly signal: AbortSignal;
-  /** Begins a term: everything it starts stops when `term` aborts. Resolves when all of it runs. */
+  /** Starts the task for one term, and resolves once it runs. It must stop when `term` aborts. */
   readonly start: (term: AbortSignal) => Promise<void>;
-  /** A term could not begin; another try follows. */
+  /** Called when `start` fails. It is then retried. */
   readonly failed: (error: unknown) => void;
 }
 
 const retryMs = 1000;
 
-/** Runs the duty in every term of leadership, each from scratch. Resolves when the first has begun, if one is due now. */
+/**
+ * Runs a task from scratch in each leadership term. If this server leads now, resolves once the
+ * first attempt to start it has finished.
+ */
 export function whileLeading({ leadership, clock, signal, start, failed }: Duty): Promise<void> {
   let term: AbortController | undefined;
   let cancelRetry = (): void => undefined;
@@ -49,7 +55,7 @@ export function whileLeading({ leadership, clock, signal, start, failed }: Duty)
   const begin = async (): Promise<void> => {
     if (signal.aborted || term !== undefined || !leadership.isLeader) return;
     const mine = new AbortController();
-    // Each kind that is followed listens to it.
+    // The informer of every watched resource adds a listener.
     setMaxListeners(0, mine.signal);
     term = mine;
     try {
@@ -76,7 +82,7 @@ export function whileLeading({ leadership, clock, signal, start, failed }: Duty)
   return begin();
 }
 
-/** Ends something with the term: at once when that is over already. */
+/** Calls `stop` when `term` aborts, or immediately if it already has. */
 export function endWith(term: AbortSignal, stop: () => void): void {
   if (term.aborted) stop();
   else term.addEventListener('abort', stop, { once: true });

@@ -1,5 +1,6 @@
-// LeaseLeadership: who of several API servers over one store runs the controllers. The leader holds a key bound to a lease
-// and renews it; it counts itself out well before the lease can expire, so that its successor never meets it.
+// Lease-based leader election among API servers that share a store. The leader holds a key attached
+// to a lease and renews it. If renewal fails, it steps down well before the lease can expire, so
+// that it never overlaps with its successor.
 import {
   pause,
   StoreError,
@@ -12,30 +13,32 @@ import type { Leadership } from './leader-election.js';
 export interface LeaseOptions {
   readonly store: KeyValueStore;
   readonly clock: Clock;
-  /** One key for all the servers. */
+  /** The election key, which is the same for all servers. */
   readonly key: string;
-  /** Who holds it, for people. */
+  /** Stored as the key's value, so that operators can see which server leads. */
   readonly identity: string;
-  /** Aborted: no more campaigns; call `resign` then. */
+  /** Stops campaigning. Call `resign` after aborting it. */
   readonly signal: AbortSignal;
 }
 
 export interface LeaseLeadership extends Leadership {
-  /** Resolves when the first campaign is won, or somebody else leads, or the store does not answer. */
+  /**
+   * Resolves when the first campaign is won, another server is found to lead, or the store fails.
+   */
   readonly settled: Promise<void>;
-  /** Gives the key back, so that another server need not wait for the lease to expire. */
+  /** Releases the key, so that another server need not wait for the lease to expire. */
   resign(): Promise<void>;
 }
 
 const ttlSeconds = 15;
-/** A leader that has not renewed for this long is none any more. */
+/** The leader steps down if it has not renewed its lease for this long. */
 const trustedMs = 10_000;
 const renewEveryMs = 3_000;
 const retryMs = 1_000;
-/** A follower looks by itself too, should the watch not tell. */
+/** Followers also poll at this interval, in case the watch misses the deletion. */
 const lookEveryMs = 10_000;
 
-/** Campaigns at once and for ever. */
+/** Starts campaigning, and continues until the signal aborts. */
 export function leadByLease(options: LeaseOptions): LeaseLeadership {
   const campaigner = new Campaigner(options);
   void campaigner.run();
@@ -50,7 +53,7 @@ class Campaigner implements LeaseLeadership {
   readonly #listeners = new Set<() => void>();
   #lease: bigint | undefined;
   #isLeader = false;
-  /** By the monotonic clock. */
+  /** On the monotonic clock. */
   #trustedUntilMs = 0;
   #cancelDistrust = (): void => undefined;
 
@@ -62,7 +65,7 @@ class Campaigner implements LeaseLeadership {
     });
   }
 
-  /** Also looked at by the clock: a process that was stopped for a while finds out before its timers run. */
+  /** Also checks the deadline, because a suspended process may resume before its timers fire. */
   get isLeader(): boolean {
     return this.#isLeader && this.#options.clock.monotonic() < this.#trustedUntilMs;
   }
@@ -78,7 +81,7 @@ class Campaigner implements LeaseLeadership {
       try {
         await this.#campaign();
       } catch (error) {
-        // The store is away: nobody can lead without it. The next try tells.
+        // The store is unavailable, so no server can lead. The loop retries.
         if (!(error instanceof StoreError)) throw error;
         await this.resign();
       }
@@ -96,11 +99,14 @@ class Campaigner implements LeaseLeadership {
     try {
       await this.#options.store.revokeLease(lease);
     } catch {
-      // Then it expires.
+      // The lease will expire on its own.
     }
   }
 
-  /** Returns when it is lost, or when the one who had the key has gone. */
+  /**
+   * Runs one campaign. Returns when the campaign or leadership is lost, or after waiting for the
+   * current leader's key to be deleted.
+   */
   async #campaign(): Promise<void> {
     const { store, identity, clock, signal } = this.#options;
     const { kvs, revision } = await store.range({ key: this.#key });
@@ -145,7 +151,7 @@ class Campaigner implements LeaseLeadership {
         if (goesOn()) this.#trustUntil(askedAt + trustedMs);
       } catch (error) {
         if (error instanceof StoreError && error.code === 'lease-not-found') break;
-        // Another try is due before the trust ends.
+        // The next renewal is still before the deadline.
       }
     }
     over.abort();
@@ -170,7 +176,7 @@ class Campaigner implements LeaseLeadership {
         if (batch.events.length > 0) return;
       }
     } catch (error) {
-      // What happened to the key since is forgotten: whoever waits looks again.
+      // The watch failed, for example after compaction. The caller checks the key again.
       if (!(error instanceof StoreError)) throw error;
     }
   }

@@ -1,4 +1,4 @@
-// What the table of controllers says of each, and what each gets.
+// The interface that a controller implements, and the context that it receives.
 import type { ServerAddress } from '../../bootstrap/kubernetes-service.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { SignRequested } from '../../pki/pki.js';
@@ -6,44 +6,50 @@ import type { RestDeps } from '../../rest/rest-deps.js';
 import type { Clock } from '../../../store/index.js';
 
 export interface Controller {
-  /** As in --controllers. */
+  /** The name used in --controllers. */
   readonly name: string;
-  /** One of the API server's own: no flag switches it off, and the server is not ready before it has begun. */
+  /**
+   * True for a controller that is part of the API server. It cannot be disabled, and the server is
+   * not ready until it has started.
+   */
   readonly isOwn?: boolean;
-  /** Resolves when it follows what it looks after. */
+  /** Starts the controller. Resolves once its informers have synced. */
   readonly start: (context: ControllerContext) => Promise<void> | void;
-  /** What it would make of a new cluster at once: there from the first moment. */
+  /**
+   * The objects that the controller would create in a new cluster. They are written during
+   * bootstrap.
+   */
   readonly seeds?: (settings: Settings) => readonly KubeObject[];
 }
 
 export interface ControllerContext extends Settings {
   readonly rest: RestDeps;
   readonly clock: Clock;
-  /** Ends the controller: with the server, or with its term as the leader. */
+  /** Aborts when the server stops or loses leadership. */
   readonly signal: AbortSignal;
-  /** For the log: work that fails again and again, and what it is about. */
+  /** Logs a persistent failure. `about` identifies the affected work item. */
   readonly report: (error: unknown, about?: string) => void;
 }
 
-/** Of single controllers. */
+/** Settings for individual controllers. */
 export interface Settings {
-  /** How much history the compactor keeps. 0: all. */
+  /** The compaction interval, which is also how much history is kept. 0 disables compaction. */
   readonly compactEveryMs?: number | undefined;
-  /** How long Events are kept after the last write. 0: for ever. */
+  /** How long an Event is kept after its last write. 0 keeps Events forever. */
   readonly eventTtlMs?: number | undefined;
-  /** Makes the certificates that Kubernetes' own signers give. */
+  /** Issues certificates for the built-in CSR signers. */
   readonly signRequested?: SignRequested | undefined;
-  /** Where the Service `kubernetes` leads. */
+  /** The endpoint of the `kubernetes` Service. */
   readonly address?: ServerAddress | undefined;
-  /** What clients check the server's certificate against; undefined: no namespace is told. */
+  /** The CA that verifies the server's certificate. If undefined, it is not published. */
   readonly rootCa?: RootCa | undefined;
 }
 
 export interface RootCa {
-  /** PEM. */
+  /** The CA bundle, in PEM format. */
   readonly bundle: string;
-  /** What other API servers are told of whom this one lets in. */
+  /** The data of the extension-apiserver-authentication ConfigMap. */
   readonly authenticationInfo: Readonly<Record<string, string>>;
-  /** Returns how to stop listening. */
+  /** Subscribes to changes and returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
 }

@@ -1,13 +1,14 @@
-// WorkQueue: keys to look at, each at most once at a time and never forgotten: a key added while it is being
-// worked on is worked on again. A failure comes back later, each time later.
+// A deduplicating work queue, like client-go's workqueue. A key is never processed concurrently
+// with itself, and is processed again if it is added while in progress. Failures are retried with
+// exponential backoff.
 import type { ControllerContext } from './types.js';
 import { endWith } from './leader-election.js';
 
 const firstDelayMs = 50;
 const delayMaxMs = 30_000;
-/** Then a failure is more than a moment's trouble: some three seconds after the first. */
+/** A failure is reported on this consecutive attempt, about three seconds after the first. */
 const reportedFailure = 6;
-/** At a time, unless said otherwise. */
+/** The default number of keys processed concurrently. */
 const parallelDefault = 8;
 
 type QueueContext = Pick<ControllerContext, 'clock' | 'signal' | 'report'>;
@@ -76,7 +77,8 @@ export class WorkQueue<T> {
     this.failures.set(key, failures);
     if (failures === reportedFailure) this.context.report(error, key);
     const delayMs = Math.min(firstDelayMs * 2 ** failures, delayMaxMs);
-    // One for each key: what changes while it fails is tried at once, and would come back once more for each change.
+    // Keeps one retry timer per key. A failing key that is added again runs at once, and would
+    // otherwise gain another timer each time.
     this.timers.get(key)?.();
     const cancel = this.context.clock.after(delayMs, () => {
       this.timers.delete(key);

@@ -1,26 +1,30 @@
-// Which owners still keep an object. One is enough, if it is not itself on its way out and waiting for the object to go first.
+// Classifies an object's owner references. One live owner keeps the object; an owner in foreground
+// deletion does not count as live.
 import type { OwnerReference } from '../../apimachinery/kube-object.js';
 
-/** As it is now. */
+/** The current state of an owner. */
 export interface Owner {
   readonly uid: string | undefined;
-  /** It waits for its dependents to go. */
+  /** True if the owner is in foreground deletion. */
   readonly isGoing: boolean;
 }
 
 export interface Judgement {
-  /** References to owners that do not keep the object. */
+  /** The references to owners that are absent or in foreground deletion. */
   readonly useless: readonly OwnerReference[];
-  /** One of them waits for it. */
+  /** True if an owner in foreground deletion is waiting for the object. */
   readonly isAwaited: boolean;
 }
 
-/** `read`: what has the name that a reference says; 'unknown': nobody can say, and nothing is deleted on such ground. */
+/**
+ * Classifies the references. `read` returns the object that a reference names, undefined if there
+ * is none, or 'unknown' if that cannot be determined. An unknown owner counts as live.
+ */
 export async function judgeOwners(
   references: readonly OwnerReference[],
   read: (reference: OwnerReference) => Promise<Owner | 'unknown' | undefined>,
 ): Promise<Judgement> {
-  /** Each is read once, however many references name it. */
+  /** Each owner is read once, however many references name it. */
   const owners = new Map<string, Owner | 'unknown' | undefined>();
   const useless: OwnerReference[] = [];
   const keeping = new Set<string>();
@@ -36,6 +40,6 @@ export async function judgeOwners(
       isAwaited ||= owner?.uid === uid;
     }
   }
-  // References are taken away by uid: one to an owner that keeps the object stays, whatever name it has.
+  // References are removed by UID, so every reference with the UID of a live owner must stay.
   return { useless: useless.filter(({ uid }) => !keeping.has(uid)), isAwaited };
 }

@@ -1,6 +1,7 @@
-// Garbage collector: deletes what has lost all its owners, and carries out the two finalizers a delete may ask
-// for: `orphan` (dependents are let go first) and `foregroundDeletion` (blocking dependents go first). Follows
-// every kind's watch cache; each object is looked at afresh, so a lost race only means another look.
+// The garbage collector deletes objects whose owners no longer exist. It also processes the
+// `orphan` finalizer, which detaches dependents, and `foregroundDeletion`, which deletes blocking
+// dependents first. It watches every resource and re-reads an object for each reconcile, so a lost
+// race only causes a retry.
 import type { KubeObject, OwnerReference } from '../../apimachinery/kube-object.js';
 import { parseApiVersion } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
@@ -33,11 +34,11 @@ class GarbageCollector {
   private readonly graph = new OwnerGraph();
   private readonly queue: WorkQueue<Dependent>;
   private readonly slices = new Slices();
-  /** Uids of owners that wait, whose dependents have all been sent for. */
+  /** The UIDs of owners in foreground deletion whose dependents have all been queued. */
   private readonly sentFor = new Set<string>();
-  /** Storage paths; the versions of a kind share one. */
+  /** The watched storage paths. All versions of a resource share one. */
   private readonly followed = new Set<string>();
-  /** The catalog's, when its rows were last gone through. */
+  /** The registry's generation at the last scan for new resources. */
   private generation = 0;
 
   constructor(context: ControllerContext) {
@@ -52,7 +53,7 @@ class GarbageCollector {
     await this.followNew();
   }
 
-  /** Kinds come at run time, too. */
+  /** Starts watching resources that are not watched yet. CRDs add resources at run time. */
   private async followNew(): Promise<void> {
     const { catalog, layout } = this.rest;
     this.generation = catalog.generation;
@@ -65,7 +66,7 @@ class GarbageCollector {
     }
   }
 
-  /** By storage path: the row that serves it may be replaced, or go with its kind. */
+  /** Watches by storage path, because the resource that serves it may be replaced or removed. */
   private async follow(path: string): Promise<void> {
     const { catalog, layout } = this.rest;
     let served: Resource | undefined;
@@ -90,20 +91,20 @@ class GarbageCollector {
       this.seen(resource, after, before);
       return;
     }
-    // Objects are read when they go only if that can concern anybody.
+    // Skips decoding a deleted object if no object has an owner.
     if (before === undefined || this.graph.isEmpty) return;
     const { metadata } = before;
     this.graph.set(this.itemOf(resource, before), []);
     this.sentFor.delete(metadata.uid ?? '');
     this.lookAtDependents(metadata.uid ?? '');
-    // An owner that waits for its blocking dependents may have waited for this one.
+    // An owner in foreground deletion may have been waiting for this dependent.
     for (const reference of metadata.ownerReferences ?? []) {
       const owner = this.itemOfOwner(reference, metadata.namespace);
       if (owner !== undefined) this.queue.add(owner.id, owner);
     }
   }
 
-  /** Parses only objects that mention something of ours. */
+  /** Handles an added or updated object. Decodes it only if it may have owners or GC finalizers. */
   private seen(resource: Resource, entry: StoredEntry, before?: StoredEntry): void {
     const concerns = isMarked(entry) || (before !== undefined && isMarked(before));
     if (!concerns) return;
@@ -122,7 +123,7 @@ class GarbageCollector {
     }
   }
 
-  /** One object, as it is now. */
+  /** Reconciles the current state of one object. */
   private async look(item: Dependent): Promise<void> {
     await this.slices.step(this.cached(item)?.sizeBytes);
     const object = await unlessGone(this.client.get(item));
@@ -136,7 +137,10 @@ class GarbageCollector {
     if (ownerReferences.length > 0) await this.judge(item, object, ownerReferences);
   }
 
-  /** It is deleted, or loses references, only as it was judged; who changed it meanwhile has it judged again. */
+  /**
+   * Deletes the object if it has no live owner, and otherwise removes its stale owner references.
+   * Both writes are conditional on its resourceVersion; a concurrent change queues it again.
+   */
   private async judge(
     item: Dependent,
     object: KubeObject,
@@ -165,7 +169,7 @@ class GarbageCollector {
     await this.slices.step(this.cached(item)?.sizeBytes);
     const owner = await unlessGone(this.client.get(item));
     if (owner !== undefined) return { uid: owner.metadata.uid, isGoing: isWaiting(owner) };
-    // It may be its kind that has gone.
+    // The 404 may mean that the owner's resource is no longer served.
     return this.itemOfOwner(reference, namespace) === undefined ? 'unknown' : undefined;
   }
 
@@ -178,7 +182,10 @@ class GarbageCollector {
     await this.removeFinalizer(item, owner, orphan);
   }
 
-  /** Sends for all dependents once; after that each of them that goes asks again whether one is still in the way. */
+  /**
+   * Handles foreground deletion. Queues all dependents once; each deleted dependent then queues the
+   * owner to check whether any blocking ones remain.
+   */
   private async deleteDependents(item: Dependent, owner: KubeObject): Promise<void> {
     const { uid = '' } = owner.metadata;
     const dependents = this.dependentsOf(owner);
@@ -191,7 +198,7 @@ class GarbageCollector {
     this.sentFor.delete(uid);
   }
 
-  /** Who names the uid of an object in another namespace does not hold it up. */
+  /** Returns an owner's dependents. References from other namespaces do not count. */
   private dependentsOf({ metadata: { uid = '', namespace } }: KubeObject): readonly Dependent[] {
     const all = this.graph.dependentsOf(uid);
     return namespace === undefined ? all : all.filter((one) => one.namespace === namespace);
@@ -206,15 +213,19 @@ class GarbageCollector {
     if (object === undefined || reference === undefined) return false;
     if (!isWaiting(object)) {
       if (reference.blockOwnerDeletion !== true) return false;
-      // It was sent for, but not since a reset brought its owner back.
+      // Queues it again, because a cluster reset may have restored the owner since it was last
+      // queued.
       if (object.metadata.deletionTimestamp === undefined) this.queue.add(dependent.id, dependent);
       return true;
     }
-    // Circles end here: a dependent that itself waits for us does not block us.
+    // Breaks ownership cycles: a dependent that is itself waiting for this owner does not block it.
     return !(await this.dependsOn(owner, object.metadata.uid));
   }
 
-  /** Through others, too. Upwards: an object has few owners, and may have a hundred thousand dependents. */
+  /**
+   * Returns true if `object` depends on `uid`, directly or transitively. Searches upward, because
+   * an object has few owners but may have 100,000 dependents.
+   */
   private async dependsOn(object: KubeObject, uid: string | undefined): Promise<boolean> {
     const seen = new Set<string>();
     const pending = [object];
@@ -248,7 +259,7 @@ class GarbageCollector {
     await changeAsSeen(this.client, item, resourceVersion, drop);
   }
 
-  /** `owner`: as it was when its dependents were dealt with. */
+  /** Removes a finalizer, provided the owner is unchanged since its dependents were processed. */
   private async removeFinalizer(
     item: Dependent,
     { metadata: { resourceVersion } }: KubeObject,
@@ -273,14 +284,14 @@ class GarbageCollector {
     };
   }
 
-  /** The owner of a namespaced object lies in its namespace, or in none. */
+  /** Resolves an owner reference. The owner is cluster-scoped or in the dependent's namespace. */
   private itemOfOwner(
     { apiVersion, kind, name }: OwnerReference,
     namespace: string | undefined,
   ): Dependent | undefined {
     const { group, version } = parseApiVersion(apiVersion);
     const resource = this.rest.catalog.findKind(group, version, kind);
-    // Nobody can say whether there is a TokenReview.
+    // The existence of a kind without `get`, such as TokenReview, cannot be checked.
     if (resource?.verbs.includes('get') !== true) return undefined;
     const isNamespaced = resource.scope === 'Namespaced';
     if (isNamespaced && namespace === undefined) return undefined;

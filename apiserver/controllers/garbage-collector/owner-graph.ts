@@ -1,5 +1,5 @@
-// OwnerGraph: who depends on whom, by uid. Only objects with ownerReferences are in it; an owner is looked up
-// when somebody asks for its dependents. Pure bookkeeping: garbage-collector.ts decides.
+// The garbage collector's index from owner UID to dependents. It holds only objects that have
+// ownerReferences, and makes no decisions.
 import type { ObjectRef } from '../framework/client.js';
 
 export interface Dependent extends ObjectRef {
@@ -11,7 +11,7 @@ export class OwnerGraph {
   private readonly dependents = new Map<string, Map<string, Dependent>>();
   private readonly owners = new Map<string, readonly string[]>();
 
-  /** Replaces what is known of this object's owners; none: forgets it. */
+  /** Replaces an object's owners. An empty list removes it from the graph. */
   set(dependent: Dependent, ownerUids: readonly string[]): void {
     for (const uid of this.owners.get(dependent.id) ?? []) {
       const siblings = this.dependents.get(uid);
@@ -30,7 +30,7 @@ export class OwnerGraph {
     }
   }
 
-  /** Nobody has an owner. */
+  /** True if no object has an owner. */
   get isEmpty(): boolean {
     return this.owners.size === 0;
   }

@@ -1,9 +1,9 @@
-// What an object says of its owners, and of how its dependents go when it does: the garbage collector's vocabulary.
+// Helpers for ownerReferences and the garbage collector's finalizers.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Propagation } from '../../rest/delete-options.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 
-/** Finalizers: dependents are let go first; blocking dependents go first. */
+/** The finalizers for the Orphan and Foreground propagation policies. */
 export const orphan = 'orphan';
 export const foreground = 'foregroundDeletion';
 
@@ -11,7 +11,10 @@ const marks = ['"ownerReferences"', `"${orphan}"`, `"${foreground}"`].map((text)
   Buffer.from(text),
 );
 
-/** Looks at the finished bytes, unless they are many: made here, once, they are ready when somebody lists. */
+/**
+ * Returns true if the object may have ownerReferences or a GC finalizer, by searching its
+ * serialized JSON. Unless the object is large, the bytes stay cached for later list requests.
+ */
 export const isMarked = ({ text: bytes }: StoredEntry): boolean => {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return marks.some((mark) => text.includes(mark));

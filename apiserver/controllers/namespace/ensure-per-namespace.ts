@@ -1,5 +1,5 @@
-// What every namespace has, by one name: a controller is told of each namespace and of each change of that object, and brings it
-// back. Read next: apiserver/controllers/service-account/default-service-account.ts, root-ca-publisher.ts.
+// A generic controller that maintains one object with a fixed name in every namespace. It
+// reconciles whenever a namespace or that object changes.
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { LocalClient, ObjectLike } from '../../apimachinery/local-client-types.js';
 import { cacheOf } from '../../rest/rest-deps.js';
@@ -10,14 +10,17 @@ import { unlessGone } from '../framework/client.js';
 import { WorkQueue } from '../framework/work-queue.js';
 
 export interface InEachNamespace {
-  /** Of core/v1. */
+  /** The object's resource, in core/v1. */
   readonly plural: string;
   readonly name: string;
-  /** Makes the object, or what it should be of what was found. */
+  /** Creates the object if `found` is undefined, and otherwise corrects it. */
   readonly settle: (namespace: string, found: StoredEntry | undefined) => Promise<unknown>;
 }
 
-/** Resolves when it has heard of all; the result has every namespace looked at again. */
+/**
+ * Starts the controller and resolves once its informers have synced. The returned function requeues
+ * every namespace.
+ */
 export async function keepInEachNamespace(
   context: ControllerContext,
   { plural, name, settle }: InEachNamespace,
@@ -57,7 +60,7 @@ export async function keepInEachNamespace(
   };
 }
 
-/** Somebody may have been faster, and a namespace that goes takes nothing new. */
+/** Creates an object, ignoring the errors for an existing object and a terminating namespace. */
 export async function createIfMissing(client: LocalClient, object: ObjectLike): Promise<void> {
   try {
     await unlessGone(client.create(object));

@@ -1,5 +1,5 @@
-// Namespace cleaner: empties a terminating namespace, pods first (KEP-5080), then takes its finalizer `kubernetes`
-// away, which removes it. Runs again whenever something in such a namespace changes.
+// Deletes the contents of a terminating namespace, Pods first (KEP-5080), and then removes its
+// `kubernetes` finalizer. It reconciles again whenever an object in that namespace changes.
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatTime } from '../../apimachinery/time.js';
@@ -60,7 +60,7 @@ class NamespaceCleaner {
 
   private look(entry: StoredEntry): void {
     if (entry.metadata.deletionTimestamp === undefined) {
-      // It may have been on its way out: a reset brings it back.
+      // A cluster reset can restore a namespace that was terminating.
       this.terminating.delete(entry.name);
       return;
     }
@@ -83,8 +83,8 @@ class NamespaceCleaner {
   }
 
   /**
-   * Deletes everything; returns what still stands in the way. While pods end, nothing else is touched; those that somebody objects
-   * to are not waited for.
+   * Deletes all content and returns what remains. Other resources are not deleted while Pods are
+   * still terminating. Pods whose deletion was rejected are not waited for.
    */
   private async empty(entry: StoredEntry): Promise<Left[]> {
     const { rest } = this;
@@ -99,7 +99,10 @@ class NamespaceCleaner {
     return [...pods, ...(await sweep(rest, client, others, namespace))];
   }
 
-  /** Gives the resourceVersion that the namespace has then; undefined: it is not as it was any more. */
+  /**
+   * Updates the namespace's deletion conditions. Returns its resulting resourceVersion, or
+   * undefined if it was changed concurrently.
+   */
   private async report(
     { name, revision }: StoredEntry,
     left: readonly Left[],
@@ -109,7 +112,7 @@ class NamespaceCleaner {
       const old = Array.isArray(status['conditions'])
         ? status['conditions'].filter(isJsonObject)
         : [];
-      // Nothing to explain when all went at once.
+      // No conditions are needed if everything was deleted in the first pass.
       if (left.length === 0 && old.length === 0) return false;
       const conditions = deletionConditions(left, formatTime(this.rest.clock.now()));
       const merged = mergeConditions(old, conditions);
@@ -124,7 +127,8 @@ class NamespaceCleaner {
     const release = (object: KubeObject): boolean => {
       const spec = isJsonObject(object['spec']) ? object['spec'] : {};
       const kept = namespaceFinalizers(object).filter((other) => other !== finalizer);
-      object['spec'] = { ...spec, finalizers: kept as string[] }; // as: schema-checked when stored
+      // Safe because the finalizers were validated when the namespace was stored.
+      object['spec'] = { ...spec, finalizers: kept as string[] };
       return true;
     };
     await this.change(name, resourceVersion, release, 'finalize');
@@ -141,12 +145,15 @@ class NamespaceCleaner {
   }
 }
 
-/** And waits for this controller. */
+/** Returns true if the namespace is being deleted and still has this controller's finalizer. */
 const isLeaving = (namespace: KubeObject): boolean =>
   namespace.metadata.deletionTimestamp !== undefined &&
   namespaceFinalizers(namespace).includes(finalizer);
 
-/** New ones replace those of their type; one that says the same keeps its time. Undefined: nothing changed. */
+/**
+ * Merges conditions by type. An equivalent condition keeps its timestamp. Returns undefined if
+ * nothing changed.
+ */
 function mergeConditions(
   old: readonly JsonObject[],
   fresh: readonly JsonObject[],
@@ -164,7 +171,10 @@ function mergeConditions(
   return isChanged ? merged : undefined;
 }
 
-/** An objection may be in other words each time, and each change of the namespace is a reason to try again at once. */
+/**
+ * The minimum interval between updates of a deletion error's message. The message may differ on
+ * every attempt, and each update of the namespace triggers an immediate retry.
+ */
 const objectionMs = 30_000;
 
 function saysTheSame(before: JsonObject, now: JsonObject): boolean {

@@ -1,14 +1,14 @@
-// What lies in a namespace, and why it is still there: counts a kind and a finalizer, for the namespace's
-// conditions.
+// Lists the namespaced resources, and summarizes a terminating namespace's remaining objects and
+// finalizers as status conditions.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
 import type { Left } from '../framework/bulk-delete.js';
 
-/** One row for each kind of namespaced object that can be deleted: several versions share their objects. */
+/** Returns the deletable namespaced resources, with one version of each. */
 export async function namespacedKinds(rest: RestDeps): Promise<Resource[]> {
   const { catalog, layout } = rest;
-  // Another server may have served a new definition, and taken instances, before this one has heard of it.
+  // Another server may already have served a new CRD and stored its objects, so sync CRDs first.
   const definitions = catalog.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions');
   if (definitions !== undefined) await cacheOf(rest, definitions).ready({ type: 'fresh' });
   const kinds = new Map<string, Resource>();
@@ -20,10 +20,10 @@ export async function namespacedKinds(rest: RestDeps): Promise<Resource[]> {
   return [...kinds.values()];
 }
 
-/** The reason when somebody objects. */
+/** The condition reason when a deletion is rejected. */
 export const deletionFailed = 'ContentDeletionFailed';
 
-/** The five conditions of a namespace on its way out. */
+/** Returns the five conditions of a terminating namespace. */
 export function deletionConditions(left: readonly Left[], now: string): JsonObject[] {
   const kinds = tally(left.map(({ resource }) => nameOf(resource)));
   const finalizers = tally(left.flatMap((content) => content.finalizers));
@@ -79,7 +79,7 @@ export function deletionConditions(left: readonly Left[], now: string): JsonObje
 const objectionsShown = 5;
 const objectionChars = 1_000;
 
-/** In upstream's words, which count kinds. */
+/** Builds kube-controller-manager's failure message, which counts resource types. */
 function contentFailure(
   left: readonly Left[],
 ): [status: 'True' | 'False', reason: string, message: string] {

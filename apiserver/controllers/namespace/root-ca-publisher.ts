@@ -1,5 +1,6 @@
-// The ConfigMap `kube-root-ca.crt` of each namespace: what Pods check the API server's certificate against. It says what this
-// server says, whatever somebody has written into it. kube-controller-manager's controller of this name does the same.
+// Publishes the `kube-root-ca.crt` ConfigMap in each namespace, with the CA bundle that Pods use to
+// verify the API server. Changes to its data are reverted. Equivalent to kube-controller-manager's
+// root CA certificate publisher.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ControllerContext } from '../framework/types.js';
@@ -34,7 +35,7 @@ export async function startRootCaPublisher(context: ControllerContext): Promise<
       if (isDescribed && equalJson(map['data'] ?? null, wanted['data'] ?? null)) return;
       const annotations = { ...map.metadata.annotations, ...wanted.metadata.annotations };
       const mended = { ...map, metadata: { ...map.metadata, annotations }, data: wanted['data'] };
-      // Who was faster is looked at again.
+      // After a conflict, the other writer's change triggers another reconcile.
       await unlessGone(client.update(mended));
     },
   });

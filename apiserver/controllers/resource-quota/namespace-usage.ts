@@ -1,7 +1,12 @@
-// What the objects of a namespace use of a quota, counted from the watch caches in slices.
+// Computes a namespace's usage of a ResourceQuota from the watch caches, yielding periodically.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { addQuantities } from '../../apimachinery/quantity.js';
-import { measureOf, units, type Amounts, type Measure } from '../../admission/plugins/resource-quota/evaluators.js';
+import {
+  measureOf,
+  units,
+  type Amounts,
+  type Measure,
+} from '../../admission/plugins/resource-quota/evaluators.js';
 import { stuckFromMs } from '../../admission/plugins/resource-quota/pod-usage.js';
 import { Charged, type Quota } from '../../admission/plugins/resource-quota/quota.js';
 import { cacheOf, type RestDeps } from '../../rest/rest-deps.js';
@@ -9,9 +14,9 @@ import type { StoredEntry } from '../../storage/cache/entry.js';
 import { namespacedKinds } from '../namespace/remaining-content.js';
 
 export interface Usage {
-  /** Of everything that the quota is to limit. */
+  /** The usage of every resource that the quota limits. */
   readonly used: Amounts;
-  /** When a Pod ceases to count without being written; Infinity: none does. */
+  /** The next time at which a Pod stops counting without being written, or Infinity. */
   readonly untilMs: number;
 }
 
@@ -37,7 +42,9 @@ export async function usageIn(rest: RestDeps, namespace: string, quota: Quota): 
   return { used, untilMs };
 }
 
-/** Of quotas without scopes: counted again and again, most objects are the same. */
+/**
+ * Caches per-object usage for quotas without scopes. Most objects are unchanged between recounts.
+ */
 const known = new WeakMap<StoredEntry, Usage>();
 const nothing: Usage = { used: new Map(), untilMs: Infinity };
 
@@ -53,7 +60,9 @@ function chargedFor(entry: StoredEntry, measure: Measure, quota: Quota, nowMs: n
   return usage;
 }
 
-/** Somebody may have written past the API what is no object. */
+/**
+ * Returns undefined for a value that cannot be decoded, such as one written directly to the store.
+ */
 function readable(entry: StoredEntry): KubeObject | undefined {
   try {
     return entry.read();

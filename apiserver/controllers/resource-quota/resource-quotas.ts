@@ -1,6 +1,7 @@
-// Counts what is there when a ResourceQuota is new, or has other limits. From then on each write keeps the usage right
-// (apiserver/admission/plugins/resource-quota/usage-tracker.ts); a look at it soon after changes mends what did not come by there: what somebody wrote past
-// the API, and Pods that should be gone and count no more.
+// Computes the usage of a ResourceQuota when it is created or its limits change. After that, quota
+// admission updates the usage with each write. A delayed recount after changes corrects what
+// admission cannot see: direct writes to the store, and Pods that stop counting because they are
+// stuck terminating.
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import type { Resource } from '../../kinds/resource.js';
@@ -25,11 +26,11 @@ export async function startResourceQuotas(context: ControllerContext): Promise<v
   if (quotas !== undefined) await new QuotaController(context, quotas).start();
 }
 
-/** How long after a change the usage is looked at again, at the earliest. */
+/** The minimum delay between a change and the recount. */
 const restMinMs = 1_000;
-/** Times what the last look took. */
+/** The recount delay is at least this multiple of the duration of the last count. */
 const restShare = 50;
-/** Writes of others that may be faster than a count, before they are stopped. */
+/** How often a count may lose to concurrent writers before the limits are enforced without it. */
 const triesMax = 5;
 
 class QuotaController {
@@ -38,7 +39,7 @@ class QuotaController {
   private readonly quotas: Resource;
   private readonly client: LocalClient;
   private readonly queue: WorkQueue<string>;
-  /** By namespace: the paths of its quotas. */
+  /** The paths of the quotas in each namespace. */
   private readonly paths = new Map<string, Set<string>>();
   private readonly looks = new Map<
     string,
@@ -102,11 +103,14 @@ class QuotaController {
     this.looks.set(namespace, { atMs, cancel });
   }
 
-  /** Whatever changes the usage while it is counted changes the quota, too: then it is counted again. */
+  /**
+   * Counts a quota's usage. A write that changes the usage during the count also changes the quota,
+   * which causes a conflict and a recount.
+   */
   private async settle(path: string): Promise<void> {
     if (await this.count(path)) return;
     const line = quotaLine(this.rest, this.quotas, namespaceOf(path)) ?? path;
-    // This server's writers wait meanwhile; those of others do not.
+    // The lock blocks writers on this server, but not those on other servers.
     const isSettled = await this.rest.objects.inTurn(async (turn) => {
       await turn.take(line);
       for (let tries = 0; tries < triesMax; tries++) if (await this.count(path)) return true;
@@ -115,7 +119,10 @@ class QuotaController {
     if (!isSettled) await this.enforce(path);
   }
 
-  /** False: others were faster, and its limits are not in force yet. */
+  /**
+   * Counts once. Returns false if it lost to a concurrent write and the limits are not yet in
+   * force.
+   */
   private async count(path: string): Promise<boolean> {
     const { clock } = this.context;
     const namespace = namespaceOf(path);
@@ -127,13 +134,15 @@ class QuotaController {
     this.lastTookMs = clock.now() - fromMs;
     if (untilMs < Infinity) this.lookLater(namespace, untilMs - fromMs + 1);
     if (quota.isCounted && isSame(quota, used)) return true;
-    // Of one that was counted before, the write that was faster brings the next look.
+    // For a quota that was counted before, the conflicting write schedules the next recount.
     return (await this.write(entry, used)) || quota.isCounted;
   }
 
   /**
-   * Nobody escapes a quota by writing faster than it is counted: its limits come first, and what is not counted yet is
-   * refused. The change brings the next count. The controller's role may not patch.
+   * Copies the limits to the status without usage, so that admission rejects writes until the count
+   * succeeds. Otherwise a client could evade the quota by writing faster than it is counted. The
+   * change triggers another count. Uses the loopback client, because the controller's role cannot
+   * patch.
    */
   private async enforce(path: string): Promise<void> {
     const ref = refOf(this.quotas, namespaceOf(path), path.slice(path.indexOf('/') + 1));
@@ -142,7 +151,7 @@ class QuotaController {
     await unlessGone(status.patch(limits, { type: 'json' }));
   }
 
-  /** False: the quota is another by now. */
+  /** Writes the status. Returns false if the quota has changed since it was read. */
   private async write(entry: StoredEntry, used: Amounts): Promise<boolean> {
     const quota = entry.parse();
     const amounts = [...used].map(([name, amount]) => [name, formatQuantity(amount)] as const);

@@ -1,5 +1,5 @@
-// The ServiceAccount `default` of each namespace: who a Pod is when it does not say so itself.
-// kube-controller-manager's controller of this name does the same.
+// Creates the `default` ServiceAccount in each namespace. Pods use it unless they name another.
+// Equivalent to kube-controller-manager's serviceaccount-controller.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerClient } from '../framework/client.js';

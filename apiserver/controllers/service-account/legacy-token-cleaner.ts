@@ -1,5 +1,6 @@
-// Tokens in Secrets that a cluster made by itself before 1.24, and that nobody has used for a year: they are switched off, and a year
-// later deleted. Whoever made such a Secret himself keeps it. kube-controller-manager's controller of this name does the same.
+// Invalidates auto-generated ServiceAccount token Secrets, from before Kubernetes 1.24, that have
+// been unused for a year, and deletes them a year later. Manually created Secrets are kept.
+// Equivalent to kube-controller-manager's legacy token cleaner.
 import { isJsonObject } from '../../apimachinery/kube-object.js';
 import { parseTime } from '../../apimachinery/time.js';
 import { cacheOf } from '../../rest/rest-deps.js';
@@ -29,7 +30,7 @@ async function lookDaily(context: ControllerContext): Promise<void> {
   }
 }
 
-/** Days as labels have them compare as texts. */
+/** Formats a date as YYYY-MM-DD, the format of the labels, which sorts correctly as a string. */
 const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 const isDay = (text = ''): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && !isNaN(Date.parse(text));
 
@@ -41,7 +42,7 @@ async function clean({ rest, clock, signal }: ControllerContext): Promise<void> 
   const since = await cacheOf(rest, maps).get(tracking, { type: 'any' });
   const data = since?.read()['data'];
   const day = isJsonObject(data) ? data['since'] : undefined;
-  // Before, nobody has written down who uses what.
+  // Token use must have been tracked for a whole year before a token can be considered unused.
   if (typeof day !== 'string' || !isDay(day) || Date.parse(day) + dayMs + unusedMs > now) return;
   const cache = cacheOf(rest, secrets);
   await cache.ready({ type: 'any' });
@@ -71,7 +72,10 @@ function isLongUnused(entry: StoredEntry, now: number): boolean {
   return isOld && isUnused && deletionTimestamp === undefined;
 }
 
-/** Its account lists it, as those do that a cluster made by itself, and no Pod names it. */
+/**
+ * Returns true if the Secret is auto-generated, meaning that its ServiceAccount lists it, and no
+ * Pod mentions it.
+ */
 async function isForgotten(
   rest: ControllerContext['rest'],
   secret: StoredEntry,

@@ -1,5 +1,6 @@
-// Secrets of type kubernetes.io/service-account-token: the account that one names gets a token in it, without an end. The Secret
-// goes with the account. kube-controller-manager's controller of this name does the same.
+// Populates Secrets of type kubernetes.io/service-account-token with a non-expiring token for their
+// ServiceAccount, and deletes them when the ServiceAccount is deleted. Equivalent to
+// kube-controller-manager's serviceaccount-token-controller.
 import type { ClaimedObject } from '../../auth/authentication/service-account/claims.js';
 import { cacheOf } from '../../rest/rest-deps.js';
 import { text } from '../../kinds/validation/field-accessors.js';
@@ -18,7 +19,10 @@ const tokenType = 'kubernetes.io/service-account-token';
 const accountName = 'kubernetes.io/service-account.name';
 const accountUid = 'kubernetes.io/service-account.uid';
 
-/** No service account may read all Secrets: upstream, this one works as the program itself. */
+/**
+ * No ServiceAccount may read all Secrets, so this controller uses kube-controller-manager's own
+ * identity, as it does upstream.
+ */
 const manager: UserInfo = {
   name: 'system:kube-controller-manager',
   uid: '',
@@ -65,7 +69,8 @@ export async function startAccountSecrets(context: ControllerContext): Promise<v
     ...context,
     cache: () => cacheOf(rest, accounts),
     tell: ({ path, before, after }) => {
-      // Another one of the name does not get them.
+      // Deletes the tokens of a deleted ServiceAccount, so that a new one with the same name does
+      // not inherit them.
       if (before === undefined || after !== undefined) return;
       const namespace = path.slice(0, path.indexOf('/'));
       for (const entry of cacheOf(rest, secrets).all(namespace))

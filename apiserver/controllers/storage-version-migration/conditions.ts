@@ -1,4 +1,4 @@
-// Conditions of a migration and of the definition that it is for.
+// Conditions of a StorageVersionMigration and of the CRD that it migrates.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { children, text } from '../../kinds/validation/field-accessors.js';
 
@@ -10,7 +10,10 @@ export interface MetaCondition {
   readonly observedGeneration?: number | undefined;
 }
 
-/** Those of a status with this one in its place; its time changes when its status does. `now`: RFC 3339. */
+/**
+ * Returns the status's conditions with this one added or replaced. lastTransitionTime becomes
+ * `now`, an RFC 3339 time, only if the condition's status changes.
+ */
 export function conditionsWith(
   status: JsonObject,
   { observedGeneration, ...condition }: MetaCondition,

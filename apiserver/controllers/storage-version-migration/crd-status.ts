@@ -1,5 +1,5 @@
-// What a migration notes in the definition of its resource, if it has one: that it runs, and at its end that nothing is left but the
-// version that is stored now. Versions that are no longer in status.storedVersions may be taken out of the definition.
+// Records a migration in the status of the migrated CRD. On success, `status.storedVersions` is
+// reduced to the storage version, which allows older versions to be removed from the CRD.
 import { ApiError } from '../../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
@@ -29,7 +29,10 @@ export const markDefinition = (
     },
   }));
 
-/** When the definition has changed meanwhile, another version may be stored by now. */
+/**
+ * Records the end of a migration. `storedVersions` is updated only if the CRD's generation is
+ * unchanged, because its storage version may otherwise have changed.
+ */
 export const markMigrated = (
   context: ControllerContext,
   resource: string,
@@ -63,7 +66,7 @@ interface Note {
   readonly storedVersions?: readonly string[];
 }
 
-/** Written only to the definition that was read. */
+/** Applies a status update, conditional on the resourceVersion that it was computed from. */
 async function apply(
   { rest, clock }: ControllerContext,
   resource: string,
@@ -71,7 +74,7 @@ async function apply(
 ): Promise<void> {
   const isBuiltIn = ({ plural, group, isCustom }: Resource): boolean =>
     isCustom !== true && `${plural}.${group}` === resource;
-  // A definition that is called as a built-in resource has objects of its own.
+  // A CRD named like a built-in resource has its own objects, which this migration does not cover.
   if (!resource.includes('.') || rest.catalog.all().some(isBuiltIn)) return;
   const client = ownClient(rest, managerName);
   const ref = {

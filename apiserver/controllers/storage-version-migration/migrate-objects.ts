@@ -1,6 +1,6 @@
-// The work of one migration: an empty apply to each object that is older than the migration. It changes nothing, and the API server
-// writes what lies in another version than the one that is stored now. An object that was written since has a newer
-// resourceVersion: so a migration that was interrupted goes on with those that are left.
+// Migrates a resource by sending an empty server-side apply to each object older than the
+// migration. The API server then rewrites any object that is not in the current storage version.
+// Rewritten objects get a newer resourceVersion, so an interrupted migration resumes with the rest.
 import { ApiError } from '../../apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
@@ -13,22 +13,25 @@ import { laterTurn } from '../../../runtime/scheduler/yield.js';
 import { inParallel } from '../../../runtime/scheduler/work-budget.js';
 import type { ControllerContext } from '../framework/types.js';
 
-/** It will not go better the next time: the migration has failed. */
+/** A permanent error, which marks the migration as failed. */
 export class MigrationFailure extends Error {}
 
-/** They are answered in one turn when they share an entry of the log. Nobody waits for a migration. */
+/**
+ * Concurrency is low because writes that share a log entry complete in one event-loop iteration,
+ * and a migration is not urgent.
+ */
 const objectsAtATime = 8;
 const verbsNeeded: readonly Verb[] = ['update', 'patch', 'list'];
-/** So long after it was asked for, a migration waits for its resource to appear. */
+/** How long after its creation a migration waits for its resource to be served. */
 const patienceMs = 60_000;
 
 export interface StartingVersion {
   readonly text: string;
-  /** Not yet in the migration's status. */
+  /** True if the version is not yet recorded in the migration's status. */
   readonly isNew: boolean;
 }
 
-/** Objects up to this resourceVersion are migrated. */
+/** Returns the resourceVersion up to which objects are migrated. */
 export async function startingVersion(
   { rest, clock }: ControllerContext,
   migration: KubeObject,
@@ -53,7 +56,10 @@ export async function startingVersion(
   return { text: String(cache.revision), isNew: true };
 }
 
-/** Throws MigrationFailure; any other error passes, and the next try goes on. */
+/**
+ * Rewrites the objects of a migration.
+ * @throws MigrationFailure on a permanent error. After any other error, a retry resumes the work.
+ */
 export async function migrateObjects(
   { rest, signal }: ControllerContext,
   client: LocalClient,
@@ -61,15 +67,14 @@ export async function migrateObjects(
   isWanted: () => boolean,
 ): Promise<void> {
   const row = rowOf(rest, migration);
-  if (row === undefined)
-    throw new MigrationFailure(unhandled('the resource is not served any more'));
+  if (row === undefined) throw new MigrationFailure(unhandled('the resource is no longer served'));
   const upTo = Number(text(migration, 'status', 'resourceVersion'));
   const cache = cacheOf(rest, row);
   await cache.ready({ type: 'at-least', revision: upTo });
   const older = cache.all().filter(({ revision }) => revision <= upTo);
   const move = async (entry: StoredEntry): Promise<void> => {
     if (signal.aborted || !isWanted()) return;
-    // Others are served in between, however small the objects are.
+    // Yields before every object, however small, so that other requests are served.
     await laterTurn();
     await rewrite(client, row, entry);
   };
@@ -77,12 +82,15 @@ export async function migrateObjects(
   signal.throwIfAborted();
 }
 
-/** The version that is stored, if that is served: what is of it already is not converted there and back. */
+/**
+ * Finds the resource to migrate. Prefers the storage version if it is served, which avoids
+ * converting objects twice.
+ */
 function rowOf({ catalog }: RestDeps, migration: KubeObject): Resource | undefined {
   const resource = child(migration, 'spec', 'resource');
   const [group, plural] = [text(resource, 'group'), text(resource, 'resource')];
   const all = catalog.all().filter((row) => row.group === group && row.plural === plural);
-  // A definition may add versions to a group that is built in, and call its objects as others there are called.
+  // A CRD can add a version to a built-in group with the same plural. The built-in resource wins.
   const builtIn = all.filter((row) => row.isCustom !== true);
   const rows = builtIn.length > 0 ? builtIn : all;
   return rows.find((row) => apiVersionOf(group, row.version) === row.storage.apiVersion) ?? rows[0];
@@ -90,7 +98,9 @@ function rowOf({ catalog }: RestDeps, migration: KubeObject): Resource | undefin
 
 const unhandled = (why: string): string => `migration encountered unhandled error: ${why}`;
 
-/** Its uid and resourceVersion keep it from being made anew, and from being written twice. */
+/**
+ * Rewrites one object. The UID and resourceVersion keep it from being recreated or written twice.
+ */
 async function rewrite(client: LocalClient, row: Resource, entry: StoredEntry): Promise<void> {
   const { name, namespace, revision } = entry;
   const { uid } = entry.metadata;
@@ -100,7 +110,7 @@ async function rewrite(client: LocalClient, row: Resource, entry: StoredEntry): 
     await client.apply({ apiVersion, kind: row.kind, metadata });
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    // It was changed, deleted or replaced since, and so needs nothing any more.
+    // The object was changed, deleted or replaced since, so it needs no migration.
     if (error.reason === 'Conflict') return;
     if (passing.has(error.reason)) throw error;
     throw new MigrationFailure(unhandled(error.message), { cause: error });

@@ -1,12 +1,15 @@
-// StorageVersionMigrations: all objects of a resource are written anew, unchanged, so that none is left in a version that was once
-// stored. One migration of a resource runs at a time, the oldest first. How far it has come is in its status: whoever leads next
-// goes on from there. Reasons and words are kube-controller-manager's.
+// Runs StorageVersionMigrations, which rewrite all objects of a resource in its current storage
+// version. Migrations of one resource run one at a time, oldest first. Progress is kept in the
+// status, so a new leader resumes it. Reasons and messages match kube-controller-manager.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { LocalClient } from '../../apimachinery/local-client-types.js';
 import { formatTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
 import { ensure } from '../../kinds/validation/field-accessors.js';
-import { isConditionTrue, migratedResource } from '../../kinds/storagemigration/storage-version-migration.js';
+import {
+  isConditionTrue,
+  migratedResource,
+} from '../../kinds/storagemigration/storage-version-migration.js';
 import { cacheOf } from '../../rest/rest-deps.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import { inform, type Told } from '../../storage/informer.js';
@@ -19,7 +22,7 @@ import { MigrationFailure, migrateObjects, startingVersion } from './migrate-obj
 
 export const migratorName = 'storage-version-migrator-controller';
 
-/** Resources that are migrated at a time. */
+/** The maximum number of resources migrated concurrently. */
 const parallelMax = 5;
 
 export async function startStorageMigrations(context: ControllerContext): Promise<void> {
@@ -45,7 +48,7 @@ class StorageMigrations {
   readonly #row: Resource;
   readonly #client: LocalClient;
   readonly #queue: WorkQueue<string>;
-  /** `widgets.example.com` -> its migrations by name, but those that nothing is left to do for. */
+  /** The unfinished migrations by name, for each resource such as `widgets.example.com`. */
   readonly #pending = new Map<string, Map<string, StoredEntry>>();
 
   constructor(context: ControllerContext, row: Resource) {
@@ -67,9 +70,11 @@ class StorageMigrations {
     this.#queue.add(resource, resource);
   }
 
-  /** One step: its write is told again, and so comes the next. */
+  /**
+   * Advances a resource's migrations by one step. The resulting status change triggers the next.
+   */
   async #advance(resource: string): Promise<void> {
-    // A migration that is finished twice would speak for what was stored since.
+    // Reads fresh state. Finishing a migration twice would wrongly cover objects stored since.
     await cacheOf(this.#context.rest, this.#row).ready({ type: 'fresh' });
     const pending = [...(this.#pending.get(resource)?.values() ?? [])].map((entry) => entry.read());
     for (const migration of pending) if (isDone(migration)) await this.#finish(resource, migration);
