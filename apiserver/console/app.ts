@@ -1,4 +1,5 @@
-// The page's own small server: its files, the stream of facts, the registry at a moment, and orders. On this machine only.
+// The console's HTTP routes: static files, the event stream, key browsing at a revision, and
+// control commands. They are served on loopback only.
 import { readFile } from 'node:fs/promises';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 import { drained } from '../http/response/wait-for-drain.js';
@@ -22,9 +23,15 @@ export interface AppParts {
   readonly chronicle: Chronicle;
   readonly registry: Registry;
   readonly sight: Sight;
-  /** What each stream begins with. `user`: who looks, unless it is the owner of the link. */
+  /**
+   * Builds the first message of an event stream. `user` is undefined for the owner, who opened the
+   * printed link.
+   */
   readonly hello: (user: UserInfo | undefined) => Promise<object>;
-  /** Undefined: viewers only look. Throws OrderRefused. */
+  /**
+   * Executes a control command, or is undefined if the console is read-only.
+   * @throws ConsoleRequestError if the command is rejected.
+   */
   readonly give: ((order: Order) => Promise<void> | void) | undefined;
   readonly now: () => number;
 }
@@ -47,7 +54,10 @@ const securityHeaders = {
 
 const traceSecondsMax = 300;
 const streamsMax = 64;
-/** The others are for who runs the server: a token opens the page as often as its user likes. */
+/**
+ * The remaining streams are reserved for the owner, because a user's token can open any number of
+ * sessions.
+ */
 const usersStreamsMax = 48;
 const listingsMax = 8;
 const unreadMaxMs = 60_000;
@@ -73,9 +83,9 @@ export function consoleApp(parts: AppParts): Express {
           await answer(request, response, viewer);
           return;
         }
-        const message = 'open the link that the server printed: it lets this browser in';
+        const message = 'not authenticated: open the link that the server printed';
         response.status(401);
-        // Who types the address has only read this when he sees it.
+        // Plain text, because a browser displays this response directly.
         if (request.path === '/') response.type('text/plain').send(`${message}\n`);
         else response.json({ message });
       };
@@ -85,13 +95,15 @@ export function consoleApp(parts: AppParts): Express {
   for (const [path, open] of Object.entries(pages)) app.get(path, forViewers(open(parts)));
   app.post('/orders', express.json({ limit: 4096 }), forViewers(takeOrder(parts)));
   app.use((_request: Request, response: Response) => {
-    response.status(404).json({ message: 'there is no such page' });
+    response.status(404).json({ message: 'page not found' });
   });
   app.use(failure(parts.registry));
   return app;
 }
 
-/** A link's token becomes a cookie and leaves the address. */
+/**
+ * Exchanges the link's token for a session cookie, and redirects to remove the token from the URL.
+ */
 const enter =
   (door: Door) =>
   (request: Request, response: Response, next: NextFunction): void => {
@@ -101,16 +113,19 @@ const enter =
       return;
     }
     door.enter(token).then((secret) => {
-      // Lax: the link may have been clicked on another site, such as a web terminal, and this answer leads on.
+      // SameSite is Lax because the link may be clicked on another site, such as a web terminal,
+      // and the cookie must be sent with the redirect.
       if (secret !== undefined)
         response.cookie(door.cookieName, secret, { httpOnly: true, sameSite: 'lax', path: '/' });
-      // Who is in already may click the old link again.
+      // A browser that already has a session may open a used link again.
       if (secret !== undefined || door.viewerOf(request.headers)) response.redirect(303, '/');
       else
         response
           .status(401)
           .type('text/plain')
-          .send('This link was used, or is too old: take the newest that the server printed.\n');
+          .send(
+            'This link was used or has expired. Open the latest link that the server printed.\n',
+          );
     }, next);
   };
 
@@ -123,12 +138,11 @@ async function sendFile({ path }: Request, response: Response): Promise<void> {
 const wholeNumber = (value: unknown): number => {
   const text = typeof value === 'string' ? value : '0';
   const found = /^\d{1,15}$/.test(text) ? Number(text) : -1;
-  if (found < 0)
-    throw new OrderRefused(`a revision is a whole number, not ${JSON.stringify(text)}`);
+  if (found < 0) throw new OrderRefused(`expected a whole number, got ${JSON.stringify(text)}`);
   return found;
 };
 
-/** A hundred thousand keys are no single answer to build: each page is written when the last was read. */
+/** Streams the key list with backpressure, because it may have hundreds of thousands of keys. */
 async function sendPages(response: Response, pages: AsyncIterable<KeyPage>): Promise<void> {
   response.setTimeout(unreadMaxMs, () => response.destroy());
   let isFirst = true;
@@ -169,7 +183,7 @@ const pages: Readonly<Record<string, (parts: AppParts) => Answer>> = {
         ? await readings.run(() => registry.key(key, revision, reveals))
         : undefined;
       if (found) response.json(found);
-      else response.status(404).json({ message: `there is no key ${key}` });
+      else response.status(404).json({ message: `key ${key} not found` });
     };
   },
   '/table': ({ registry, sight, now }) => {
@@ -177,7 +191,7 @@ const pages: Readonly<Record<string, (parts: AppParts) => Answer>> = {
     return async ({ query }, response, { user }) => {
       const folder = typeof query['folder'] === 'string' ? query['folder'] : '';
       if (!folder.startsWith(`${registry.root}/`) || !folder.endsWith('/'))
-        throw new OrderRefused(`there is no folder ${folder}`);
+        throw new OrderRefused(`invalid key prefix ${folder}`);
       const revision = wholeNumber(query['revision']);
       const nowMs = wholeNumber(query['at']) || now();
       const mayRead = sight.of(user) ?? (() => true);
@@ -188,7 +202,8 @@ const pages: Readonly<Record<string, (parts: AppParts) => Answer>> = {
   '/trace':
     ({ chronicle, now }) =>
     async ({ query }, response, { user }) => {
-      if (user !== undefined) throw new OrderRefused('only who runs the server may take a trace');
+      if (user !== undefined)
+        throw new OrderRefused('downloading a trace requires the console link printed at startup');
       const seconds = Math.min(wholeNumber(query['seconds']) || 5, traceSecondsMax);
       const sinceMs = now() - seconds * 1000;
       const file = new PerfettoFile();
@@ -207,29 +222,29 @@ const takeOrder =
     if (give === undefined || user !== undefined) {
       const message =
         user === undefined
-          ? 'this page only looks: start the server with --console=control to let it act'
-          : 'only who runs the server may give orders';
+          ? 'the console is read-only: start the server with --console=control to enable control commands'
+          : 'control commands require the console link printed at startup';
       response.status(403).json({ message });
       return;
     }
     const order = readOrder(body);
-    if (order === undefined) throw new OrderRefused('this is no order');
+    if (order === undefined) throw new OrderRefused('invalid control command');
     await give(order);
     response.status(204).end();
   };
 
 const failure =
   (registry: Registry) =>
-  // Express knows a handler of errors by its four parameters.
+  // Express recognizes an error handler by its four parameters.
   (error: unknown, _request: Request, response: Response, next: NextFunction): void => {
     if (response.headersSent) {
       next(error);
       return;
     }
-    const message = error instanceof Error ? error.message : 'this failed';
+    const message = error instanceof Error ? error.message : 'internal error';
     if (isCompacted(error)) {
       registry.reach().then(({ oldest }) => {
-        const said = `this moment is compacted away: the oldest there is has revision ${oldest}`;
+        const said = `this revision has been compacted: the oldest available revision is ${oldest}`;
         response.status(410).json({ message: said, oldest });
       }, next);
       return;
@@ -238,12 +253,12 @@ const failure =
   };
 
 const codeOf = (error: unknown): number => {
-  // Express says by it what is wrong with a body.
+  // Express sets `status` on body parsing errors.
   if (error instanceof Error && 'status' in error && typeof error.status === 'number')
     return error.status;
   if (error instanceof OrderRefused) return 400;
   if (error instanceof TooMuchAsked) return 429;
   if (!(error instanceof StoreError)) return 500;
-  // Else it has no leader, or is too slow.
+  // Other store errors mean that there is no leader or that the store timed out.
   return error.code === 'future-revision' ? 400 : 503;
 };

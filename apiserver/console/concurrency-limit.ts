@@ -1,4 +1,5 @@
-// AtOnce: so many long answers are made at a time, so that a page that asks without end costs no more than some that look.
+// Limits the number of expensive console requests that run at once, so that one browser cannot
+// overload the server.
 export class TooMuchAsked extends Error {}
 
 export class AtOnce {
@@ -9,10 +10,10 @@ export class AtOnce {
     this.#max = max;
   }
 
-  /** Throws TooMuchAsked when too many run already. */
+  /** @throws ConcurrencyLimitError if the limit has been reached. */
   async run<T>(task: () => Promise<T>): Promise<T> {
     if (this.#running >= this.#max)
-      throw new TooMuchAsked('too much is asked at once: wait a moment');
+      throw new TooMuchAsked('too many concurrent requests: try again shortly');
     this.#running++;
     try {
       return await task();

@@ -1,5 +1,6 @@
-// ConsoleServer: the page of a cluster, wherever its members live: joins what they tell, follows the keys, and serves those who look.
-// While nobody looks it follows nothing, unless it is to remember everything from the start. Read next: events.ts, app.ts.
+// Serves the web console for a cluster whose members may run in several processes. It merges the
+// members' events and watches the store's keys. Recording runs only while a viewer is connected,
+// unless `alwaysRecord` is set.
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -21,25 +22,31 @@ export interface Users extends SightParts {
 }
 
 export interface ConsoleOptions {
-  /** 0: any free one. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   readonly store: KeyValueStore;
-  /** Path below which the API's keys are. */
+  /** The key prefix of the API's objects. */
   readonly keyRoot: string;
   readonly links: readonly MemberLink[];
   readonly clock: Clock;
-  /** Of those who open the page with a user's token. Undefined: there are none. */
+  /**
+   * Authenticates and authorizes viewers who log in with a bearer token. If undefined, only the
+   * printed link grants access.
+   */
   readonly users?: Users | undefined;
-  /** Viewers may hold writes and break things. */
+  /** Allows pausing writes and injecting faults. */
   readonly mayControl: boolean;
   readonly processes?: Processes | undefined;
-  /** Follows from the start on, also while nobody looks. */
+  /** Records from startup, even while no viewer is connected. */
   readonly remembers: boolean;
-  /** Told to the page: where the administrator's kubeconfig is. */
+  /** The path of the administrator's kubeconfig, which the UI displays. */
   readonly kubeconfigPath?: string | undefined;
 }
 
-/** Revisions before the one at which somebody begins to look: what happened a moment ago is worth a column. */
+/**
+ * The number of past revisions to replay when recording starts, so that recent changes appear on
+ * the timeline.
+ */
 const pastRevisions = 50;
 const againAfterMs = 500;
 const connectionsMax = 512;
@@ -78,35 +85,38 @@ export class ConsoleServer {
       give: options.mayControl ? (order) => this.#give(order) : undefined,
       now: () => clock.now(),
     });
-    // as: express is a listener of requests
+    // Safe because an Express app is a request listener.
     this.#server = withPipelining(createServer(app as Parameters<typeof createServer>[1] & object));
     this.#server.maxConnections = connectionsMax;
   }
 
-  /** Rejects with the system's error when the port cannot be had. */
+  /** @throws The system's error if the port cannot be bound. */
   static async listen(options: ConsoleOptions): Promise<ConsoleServer> {
     const served = new ConsoleServer(options);
     await new Promise<void>((resolve, reject) => {
       served.#server.once('error', reject);
       served.#server.listen(options.port, '127.0.0.1', resolve);
     });
-    // as: a server that listens on TCP has an address of this form.
+    // Safe because a server that listens on TCP has an AddressInfo.
     served.#door.opensAt((served.#server.address() as AddressInfo).port);
     if (options.remembers) served.#begin();
     return served;
   }
 
-  /** Opens the page in one browser. */
+  /** Returns a single-use login link. */
   newLink(): string {
     return this.#door.newLink();
   }
 
-  /** Of a viewer without a browser: what its requests carry. */
+  /** Returns a session cookie for a client that is not a browser. */
   newCookie(): string {
     return this.#door.newCookie();
   }
 
-  /** For who runs the members: what becomes of their processes. */
+  /**
+   * Publishes an event from outside the members, such as a process state change from their
+   * supervisor.
+   */
   tell(fact: Fact): void {
     this.#orders.hear(fact);
     this.#chronicle.tell([fact]);
@@ -150,14 +160,17 @@ export class ConsoleServer {
     await store.compact(revision === 0 ? (await store.status()).revision : revision);
   }
 
-  /** What was told before is another story: revisions and entries of the new members begin elsewhere. */
+  /**
+   * Restores a snapshot and discards earlier events, because revisions and log indexes do not
+   * continue across a restore.
+   */
   async #restore(file: string): Promise<void> {
     const { at, revision } = await this.#orders.processes.restore(file);
     this.#chronicle.beginAt(at);
     this.tell({ type: 'restored', at: this.#options.clock.now(), member: '', revision });
   }
 
-  /** Until nobody has looked for a while. */
+  /** Starts recording, unless it is already running. */
   #begin(): void {
     if (this.#follow !== undefined) return;
     const follow = new AbortController();
@@ -186,7 +199,8 @@ export class ConsoleServer {
         return;
       }
       this.#orders.disarmAll();
-      // Who does not follow would never hear that a held write goes on, and all deadlines would stand still for it.
+      // Keep recording while a write is paused. Otherwise its release would be missed, and
+      // deadlines would stay suspended on all members.
       if (this.#orders.isHolding) {
         clock.after(lookMs, look);
         return;
@@ -198,7 +212,10 @@ export class ConsoleServer {
     clock.after(lookMs, look);
   }
 
-  /** Goes on after every interruption: members come and go here. */
+  /**
+   * Watches the keys and retries after every interruption, because members are expected to fail
+   * here.
+   */
   async #followKeys(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const gathered = new Gathered(clock, (facts) => {
@@ -220,7 +237,7 @@ export class ConsoleServer {
           () => clock.now(),
         );
       } catch {
-        // Without a leader, or compacted under it: the next round finds out.
+        // There is no leader, or the revision was compacted. The next attempt handles both.
       }
       await new Promise<void>((resolve) => {
         clock.after(againAfterMs, resolve);

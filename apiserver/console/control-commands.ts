@@ -1,6 +1,7 @@
-// Orders: what viewers ask of the members, all of them together: a held write makes every member patient, and one that is held
-// before the followers answer needs its leader to park their answers first. One write is held at a time: of two viewers with
-// opposite wishes the later one counts, and both see what is so.
+// Executes the console's control commands and coordinates them across members. While a write is
+// paused, request deadlines are suspended on all members. To pause a write before it is
+// acknowledged, the leader first parks its followers' replies. Breakpoints are shared: the latest
+// command wins, and all viewers see the same state.
 import type { MemberLink } from './member-link.js';
 import type { Processes } from './processes.js';
 import type { Fact, Fault, Gate, Order } from './events.js';
@@ -16,17 +17,21 @@ export class Orders {
   readonly #processes: Processes | undefined;
   readonly #tell: (fact: Fact) => void;
   readonly #now: () => number;
-  /** Gate -> whose next write it is shut for. */
+  /** Maps each armed breakpoint to the client whose next write it pauses. */
   readonly #armed = new Map<Gate, string>();
   #leader: string | undefined;
-  /** Held now: request -> the member that has it, and where. */
+  /** The paused requests by ID, with their member and breakpoint. */
   readonly #held = new Map<string, { readonly member: string; readonly gate: Gate }>();
-  /** The leader that does not hear the others, and the write for which that is so, with the member that was asked for it. */
+  /**
+   * Set while a leader (`by`) parks its followers' replies. It also names the paused request and
+   * the member that received it.
+   */
   #parked: { readonly by: string; readonly id: string; readonly member: string } | undefined;
-  /** Cut off, or with a slow disk. */
+  /** Members that are partitioned or have a slow disk. */
   readonly #obstructed = new Set<string>();
-  /** Unknown: it runs. */
-  /** Whom the last fault hit, by what it was called in the order. */
+  /**
+   * Maps the target of a fault command, such as "leader", to the member that it last resolved to.
+   */
   readonly #struck = new Map<string, string>();
   readonly #states = new Map<string, MemberState>();
 
@@ -46,12 +51,12 @@ export class Orders {
     return [...this.#armed.keys()];
   }
 
-  /** A write waits until somebody lets it go. */
+  /** True while a write is paused. */
   get isHolding(): boolean {
     return this.#held.size > 0 || this.#parked !== undefined;
   }
 
-  /** Members that are not as they should be, for who comes later. */
+  /** State events for the unhealthy members, for viewers that connect later. */
   get troubles(): readonly Fact[] {
     const at = this.#now();
     return [...this.#states]
@@ -59,12 +64,12 @@ export class Orders {
       .map(([member, state]) => ({ type: 'state', at, member, state }));
   }
 
-  /** Nobody looks any more: the next write would wait for nobody. */
+  /** Clears all breakpoints. Called when no viewer is left to release a paused write. */
   disarmAll(): void {
     for (const gate of this.armed) this.#disarm(gate);
   }
 
-  /** Every fact passes here before it is told. */
+  /** Updates the command state. Every member event passes through here before it is published. */
   hear(fact: Fact): void {
     switch (fact.type) {
       case 'pulse':
@@ -83,7 +88,7 @@ export class Orders {
         return;
       case 'answered':
       case 'ended':
-        // Its client may have gone.
+        // The client may have disconnected.
         if (this.#parked?.id === fact.id) this.#unpark();
         return;
       default:
@@ -115,7 +120,7 @@ export class Orders {
         return;
       case 'compact':
       case 'restore':
-        throw new OrderRefused('this is asked of the store');
+        throw new OrderRefused('this command must be sent to the store');
     }
   }
 
@@ -134,7 +139,10 @@ export class Orders {
     this.#tell({ type: 'armed', at: this.#now(), member: '', gates: this.armed, client });
   }
 
-  /** A process that is new knows of no orders; what one held that is gone is held no more. */
+  /**
+   * Handles a member's state change. Breakpoints are sent again to a restarted process, and the
+   * paused writes of a dead member are dropped.
+   */
   #isNow(member: string, state: MemberState): void {
     const isNew = state === 'runs' && this.#isStill(member);
     this.#states.set(member, state);
@@ -149,7 +157,10 @@ export class Orders {
     this.#letWait();
   }
 
-  /** Nobody waits for what it holds. */
+  /**
+   * Returns true if the member's process is not running. Its paused writes do not suspend
+   * deadlines.
+   */
   #isStill(member: string): boolean {
     return ['gone', 'paused', 'starts'].includes(this.#states.get(member) ?? 'runs');
   }
@@ -160,7 +171,8 @@ export class Orders {
       this.#letWait();
       return;
     }
-    // It waits in the queue: from now on the leader hears no answers, then it may go.
+    // The write is paused in the proposal queue. Park the followers' replies first, and then
+    // release it.
     const by = this.#leader ?? member;
     this.#parked = { by, id, member };
     this.#links.get(by)?.order({ type: 'park', isParked: true });
@@ -172,7 +184,7 @@ export class Orders {
     const held = this.#held.get(id);
     if (held) this.#links.get(held.member)?.order({ type: 'release', id });
     else if (this.#parked !== undefined) this.#unpark();
-    else throw new OrderRefused('this request is not held (any more)');
+    else throw new OrderRefused('this request is not paused');
   }
 
   #unpark(): void {
@@ -190,11 +202,11 @@ export class Orders {
 
   #linkOf(member: string): MemberLink {
     const link = this.#links.get(member);
-    if (link === undefined) throw new OrderRefused(`there is no member ${member}`);
+    if (link === undefined) throw new OrderRefused(`member ${member} not found`);
     return link;
   }
 
-  /** A member's name, or what it is now. */
+  /** Resolves "leader" or "follower" to a member name. Other names are returned unchanged. */
   #called(member: string): string {
     if (member === 'leader' && this.#leader !== undefined) return this.#leader;
     if (member !== 'follower') return member;
@@ -203,7 +215,10 @@ export class Orders {
     return [...this.#links.keys()].reverse().find(isThere) ?? member;
   }
 
-  /** After the leader was killed, "leader" is the one that led then. */
+  /**
+   * Resolves the target of a heal command. After a fault, "leader" still means the member that was
+   * hit.
+   */
   #toMend(member: string): string {
     return this.#struck.get(member) ?? this.#called(member);
   }
@@ -233,14 +248,17 @@ export class Orders {
     const link = this.#linkOf(member);
     link.order({ type: 'cut', isCutOff: false });
     link.order({ type: 'slow', syncDelayMs: 0 });
-    // A process that was gone tells itself when it runs.
+    // Process state changes are reported by the supervisor, so only injected faults are reported
+    // here.
     if (this.#obstructed.delete(member)) this.#state(member, 'runs');
     this.#processes?.start(member);
   }
 
   get processes(): Processes {
     if (this.#processes === undefined)
-      throw new OrderRefused('this page runs in the server: it cannot stop itself');
+      throw new OrderRefused(
+        'the console runs inside the server process, which cannot stop itself',
+      );
     return this.#processes;
   }
 

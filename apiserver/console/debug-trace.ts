@@ -1,5 +1,6 @@
-// /debug/trace?seconds=5: the way of every request of the next seconds, as a file for Perfetto, written while it happens. It ends when
-// the time is over, at once when the client leaves, and early, but whole, when it is large or its reader slow.
+// Serves /debug/trace?seconds=N, which streams a Perfetto trace of all requests in the next N
+// seconds. Recording stops when the client disconnects. If the trace gets too large or the client
+// reads too slowly, it ends early as a valid file.
 import { badRequest } from '../apimachinery/api-error.js';
 import type { Call, Output, Reply } from '../http/request-context.js';
 import { PerfettoFile } from './perfetto.js';

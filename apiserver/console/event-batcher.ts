@@ -1,4 +1,5 @@
-// Gathered: facts leave together, as often as a page is drawn: a thousand writes a second are thirty messages.
+// Batches events at about the UI's frame rate, so that a thousand writes per second become thirty
+// messages.
 import type { Clock } from '../../store/index.js';
 import type { Fact } from './events.js';
 
@@ -21,7 +22,7 @@ export class Gathered {
     });
   }
 
-  /** Now, what there is. */
+  /** Emits the pending events immediately. */
   tellAll(): void {
     const facts = this.#facts;
     this.#facts = [];

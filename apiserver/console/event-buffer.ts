@@ -1,17 +1,19 @@
-// Chronicle: the facts of all members in the order they came in, for whoever looks now or comes later. It remembers as much as fits:
-// the oldest go first. Each batch is written once, however many look.
+// A size-limited buffer of the events of all members, in arrival order, for current and later
+// viewers. The oldest events are evicted first. Each batch is serialized once for all viewers.
 import { Standing } from './retained-state.js';
 import type { Fact } from './events.js';
 
 export interface Batch {
   readonly facts: readonly Fact[];
-  /** The same as JSON. */
+  /** The events, serialized as JSON. */
   readonly text: string;
 }
 
 export interface Reader {
   readonly hear: (batch: Batch) => void;
-  /** What was told counts no more: begin as if you came now. */
+  /**
+   * Called when the events delivered so far are no longer valid and the subscriber must start over.
+   */
   readonly beginAnew: () => void;
 }
 
@@ -23,7 +25,7 @@ export class Chronicle {
   readonly #standing = new Standing();
   #bytes = 0;
 
-  /** Those who look now. */
+  /** The number of current subscribers. */
   get readers(): number {
     return this.#readers.size;
   }
@@ -43,7 +45,10 @@ export class Chronicle {
     for (const { hear } of this.#readers) hear(batch);
   }
 
-  /** What is remembered is not told again: `remembered` has it. */
+  /**
+   * Subscribes to future batches and returns a function that unsubscribes. Earlier batches are in
+   * `buffered`.
+   */
   read(reader: Reader): () => void {
     this.#readers.add(reader);
     return () => this.#readers.delete(reader);
@@ -56,7 +61,7 @@ export class Chronicle {
     for (const { beginAnew } of [...this.#readers]) beginAnew();
   }
 
-  /** What happened before `at` is another story, and all who look begin anew. */
+  /** Discards the events before `at` and resets all subscribers. */
   beginAt(at: number): void {
     const kept = this.#batches.filter(({ facts }) => facts.every((fact) => fact.at >= at));
     this.clear();
@@ -64,7 +69,7 @@ export class Chronicle {
     this.#bytes = kept.reduce((sum, { text }) => sum + text.length, 0);
   }
 
-  /** A quarter at a time, so that a long list is not cut at every batch. */
+  /** Evicts a quarter of the buffer at a time, so that the array is not copied for every batch. */
   #forget(): void {
     let from = 0;
     while (this.#bytes > (rememberedBytesMax * 3) / 4 && from < this.#batches.length - 1) {

@@ -1,12 +1,13 @@
-// The stream to one browser (EventSource), at the pace of its reader. One that falls far behind is told nothing until it has read what
-// it has, and then begins anew with what is remembered: nobody waits for it, and what waits for it is shared with all others.
+// The server-sent event stream to one browser, with backpressure. If the browser falls too far
+// behind, its queue is dropped, and the stream restarts from the event buffer once the socket has
+// drained. A slow browser never blocks others, and queued batches are shared between streams.
 import type { ServerResponse } from 'node:http';
 import { drained } from '../http/response/wait-for-drain.js';
 import { laterTurn } from '../../runtime/scheduler/yield.js';
 import type { Batch, Chronicle } from './event-buffer.js';
 import { Sight } from './viewer-permissions.js';
 
-/** More than the chronicle remembers: else a stream would be behind as soon as it begins. */
+/** Must exceed the size of the event buffer, or a new stream would overflow immediately. */
 const waitingCharactersMax = 8 * 1024 * 1024;
 const stepCharacters = 256 * 1024;
 
@@ -18,7 +19,7 @@ export class EventStream {
   readonly #isWelcome: () => Promise<boolean>;
   #waiting: Batch[] = [];
   #waitingCharacters = 0;
-  /** Begins anew; true at first, too. */
+  /** True if the stream must start over from the event buffer, as it must initially. */
   #isBehind = true;
   #isWriting = false;
 
@@ -36,7 +37,7 @@ export class EventStream {
     this.#isWelcome = isWelcome;
   }
 
-  /** Until the browser leaves. */
+  /** Streams events until the browser disconnects. */
   run(): void {
     const response = this.#response;
     response.writeHead(200, {
@@ -96,13 +97,14 @@ export class EventStream {
           sinceTurn = 0;
           await laterTurn();
         }
-        // The rest of these is old by now.
+        // The remaining batches are stale.
         if (this.#isBehind) break;
       }
-      // All that was remembered is told: the page may begin to show.
+      // The replay is complete, so the UI can start rendering.
       if (isBeginning && !this.#isBehind) this.#say('now', '{}');
     }
-    // In the same step as the last look: what comes now begins anew.
+    // Cleared synchronously after the last check of the queue, so that the next batch starts a new
+    // loop.
     this.#isWriting = false;
   }
 

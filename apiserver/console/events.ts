@@ -1,39 +1,43 @@
-// Story: the facts that the page is told, in the order in which they happened. Types and names only: the server, the processes of
-// members and the page share them. The picture is a pure function of these facts and one time. Read next: recorder.ts (who tells
-// them), page/ (what becomes of them).
+// The console's events and control commands, shared by the server, the member processes and the UI.
+// The UI renders each frame as a pure function of the events and a point in time.
 
-/** Ms since the epoch, with fractions: comparable between the processes of one machine. */
+/** Fractional Unix milliseconds, comparable between processes on one machine. */
 export type Time = number;
 
-/** Where a request can be on its way down, in this order. `log` and `told` follow from entries and watchers. */
+/**
+ * The stages of a request before it reaches the Raft log, in order. Later stages are derived from
+ * log and watch events.
+ */
 export const stations = ['client', 'permission', 'admission', 'rules', 'transaction'] as const;
 export type Station = (typeof stations)[number];
 
-/** Where the next write can be held: before that step. */
+/**
+ * The breakpoints at which a write can be paused. Each is named after the step that it precedes.
+ */
 export const gates = ['admission', 'transaction', 'disk', 'followers'] as const;
 export type Gate = (typeof gates)[number];
 
 export const faults = ['kill', 'pause', 'cut off', 'slow disk'] as const;
 export type Fault = (typeof faults)[number];
 
-/** One member's facts name it; members are known by their names ('member-1'). */
+/** The fields common to all events. `member` is a member name such as 'member-1'. */
 interface At {
   readonly at: Time;
   readonly member: string;
 }
 
 export interface KeyChange {
-  /** Whole: `/registry/pods/default/web`. */
+  /** The full key, such as `/registry/pods/default/web`. */
   readonly key: string;
   readonly type: 'put' | 'delete';
   readonly bytes: number;
-  /** 1: the key is new. */
+  /** 1 for a new key. */
   readonly version: number;
-  /** What the key holds in some words: `nginx:1.30`, `3 × nginx:1.29`; never of a Secret. */
+  /** A short description of the value, such as `3 × nginx:1.29`. It never contains Secret data. */
   readonly summary: string;
 }
 
-/** `old`: as it was; `new`: as it is now; both absent never happens. */
+/** A changed field. At least one of `old` and `new` is present. */
 export interface FieldChange {
   readonly path: string;
   readonly old?: string;
@@ -46,13 +50,13 @@ export type Fact = At &
         readonly type: 'request';
         readonly id: string;
         readonly method: string;
-        /** With its query. */
+        /** The path, including its query string. */
         readonly path: string;
-        /** `kubectl/v1.36.0 (…)` as sent. */
+        /** The User-Agent header. */
         readonly agent: string;
-        /** get, create, update, patch, delete, list, watch, … */
+        /** The Kubernetes verb, such as get, list, watch or create. */
         readonly verb: string;
-        /** Of what, as in a URL: `deployments`; '' for pages. */
+        /** The resource, such as `deployments`. Empty for a non-resource request. */
         readonly plural: string;
         readonly namespace: string;
         readonly name: string;
@@ -61,7 +65,10 @@ export type Fact = At &
         readonly type: 'user';
         readonly id: string;
         readonly user: string;
-        /** The client's own (W3C Trace Context). `isParent`: the request goes on in it; else it is only mentioned. */
+        /**
+         * The client's W3C Trace Context. If `isParent` is true, the request continues that trace;
+         * otherwise it only links to it.
+         */
         readonly trace?: {
           readonly traceId: string;
           readonly spanId: string;
@@ -70,11 +77,14 @@ export type Fact = At &
           readonly isParent: boolean;
         };
       }
-    /** It has left this station, having passed. */
+    /** The request has passed this stage. */
     | { readonly type: 'passed'; readonly id: string; readonly station: Station }
-    /** What defaults and admission made of what was sent; at most 200 of them. */
+    /** The fields that defaulting and admission changed, up to 200. */
     | { readonly type: 'filled'; readonly id: string; readonly changes: readonly FieldChange[] }
-    /** The compare and the put, as it asks the store. `expected`: 0 = there is none. */
+    /**
+     * The request submits its store transaction. `expected` is the required mod revision, or 0 if
+     * the key must not exist.
+     */
     | {
         readonly type: 'asks';
         readonly id: string;
@@ -84,12 +94,15 @@ export type Fact = At &
         readonly bytes: number;
         readonly others: number;
       }
-    /** It waits at a gate since `at`; absent again with `released`. */
+    /** The request is paused at a breakpoint until a `released` event follows. */
     | { readonly type: 'held'; readonly id: string; readonly gate: Gate }
     | { readonly type: 'released'; readonly id: string; readonly gate: Gate }
-    /** Where the next write of this client is to be held: all viewers see the same. */
+    /** The breakpoints that will pause this client's next write. All viewers share them. */
     | { readonly type: 'armed'; readonly gates: readonly Gate[]; readonly client: string }
-    /** An entry is in this member's log, not yet on its disk. `ids`: requests of this member that it carries. */
+    /**
+     * An entry was appended to this member's log but is not persisted yet. `ids` lists this
+     * member's requests in it.
+     */
     | {
         readonly type: 'entry';
         readonly index: number;
@@ -97,12 +110,18 @@ export type Fact = At &
         readonly bytes: number;
         readonly ids: readonly string[];
       }
-    /** All entries up to this one are on that member's disk; leaders tell it of others, too. */
+    /**
+     * Member `by` has persisted all entries up to `index`. A leader also reports this for its
+     * followers.
+     */
     | { readonly type: 'saved'; readonly index: number; readonly by: string }
     | { readonly type: 'committed'; readonly index: number }
-    /** The entry is in this member's state, and what it wrote has this revision (absent: it wrote nothing). */
+    /**
+     * This member applied the entry. `revision` is the resulting revision, and is absent if the
+     * entry wrote nothing.
+     */
     | { readonly type: 'applied'; readonly index: number; readonly revision?: number }
-    /** `id`: whose request did it, where this member knows. */
+    /** Keys changed at this revision. `id` identifies the request that caused it, if known. */
     | {
         readonly type: 'changed';
         readonly revision: number;
@@ -110,14 +129,17 @@ export type Fact = At &
         readonly more: number;
         readonly id?: string;
       }
-    /** Open watches are requests with verb `watch`: these were given the change. */
+    /** The change was delivered to these watches, which are identified by their request IDs. */
     | {
         readonly type: 'told';
         readonly revision: number;
         readonly ids: readonly string[];
         readonly more: number;
       }
-    /** `message`: of a refusal, as the client reads it. `expected`: of a conflict, the revision of the client's copy. */
+    /**
+     * The response status. `message` is the error message, and `expected` is the revision of the
+     * client's copy in a conflict.
+     */
     | {
         readonly type: 'answered';
         readonly id: string;
@@ -126,7 +148,10 @@ export type Fact = At &
         readonly expected?: number;
       }
     | { readonly type: 'ended'; readonly id: string }
-    /** Ten times a second while somebody looks, and at each change. Heard: ms since the leader was heard; patience: when it asks for votes. */
+    /**
+     * A member's Raft status, polled ten times per second and emitted when it changes. `heardMs` is
+     * the time since the last contact with the leader, and `patienceMs` is the election timeout.
+     */
     | {
         readonly type: 'pulse';
         readonly role: 'leads' | 'follows' | 'asks';
@@ -138,19 +163,19 @@ export type Fact = At &
         readonly heardMs: number;
         readonly patienceMs: number;
         readonly revision: number;
-        /** Older revisions are forgotten; absent: none is. */
+        /** The compaction revision. Absent if the store has never been compacted. */
         readonly compacted?: number;
       }
-    /** Somebody takes a backup, as of this revision. */
+    /** A snapshot is being taken at this revision. */
     | { readonly type: 'copied'; readonly revision: number }
-    /** The members stopped, and began anew with what a backup holds. */
+    /** The members were restarted from a snapshot. */
     | { readonly type: 'restored'; readonly revision: number }
-    /** Told by who runs the members: its process is gone, paused, cut off, slow, or as it should be. */
+    /** A member's process or fault injection state changed. */
     | {
         readonly type: 'state';
         readonly state: 'runs' | 'gone' | 'paused' | 'cut off' | 'slow disk' | 'starts';
       }
-    /** More requests came than are followed one by one: so many since the last such fact. */
+    /** Request counts for an interval in which more requests arrived than were sampled. */
     | {
         readonly type: 'rate';
         readonly requests: number;
@@ -160,27 +185,27 @@ export type Fact = At &
       }
   );
 
-/** What a viewer may ask for, where the page may control. */
+/** A command that a viewer can send if the console runs in control mode. */
 export type Order =
   | { readonly type: 'hold'; readonly gate: Gate; readonly client: string }
   | { readonly type: 'unhold'; readonly gate: Gate }
   | { readonly type: 'release'; readonly id: string }
-  /** `member`: its name, or `leader`, or `follower`: one that runs. */
+  /** `member` is a member name, `leader`, or `follower` for any running follower. */
   | { readonly type: 'fault'; readonly member: string; readonly fault: Fault }
-  /** `member`: its name, or `all`. */
+  /** `member` is a member name or `all`. */
   | { readonly type: 'mend'; readonly member: string }
-  /** 0: up to now. */
+  /** Revision 0 means the current revision. */
   | { readonly type: 'compact'; readonly revision: number }
-  /** All members begin anew with this backup, a file on the server's machine. */
+  /** Restarts all members from this snapshot file on the server's machine. */
   | { readonly type: 'restore'; readonly file: string };
 
 const isOneOf = <T extends string>(values: readonly T[], value: unknown): value is T =>
   values.some((each) => each === value);
 
-/** Undefined: it is none. */
+/** Returns undefined if the value is not a valid command. */
 export function readOrder(value: unknown): Order | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const given = value as Record<string, unknown>; // as: an object
+  const given = value as Record<string, unknown>; // Safe because it is a non-null object.
   const { type, gate, client, id, member, fault, revision, file } = given;
   const isText = (text: unknown): text is string => typeof text === 'string' && text.length <= 1024;
   switch (type) {

@@ -1,5 +1,5 @@
-// Registry: the keys as they are stored, now or at a revision that is not compacted, and each one's history. What a Secret holds is
-// shown for one key at a time, to whoever asks for it. Read next: key-list.ts, key-history.ts.
+// Reads stored keys and their history for the console, at any revision that has not been compacted.
+// A Secret's value is returned only on explicit request, one key at a time.
 import { prefixEnd, StoreError, type KeyValueStore, type WatchEvent } from '../../store/index.js';
 import { shellWord } from '../apimachinery/shell-quote.js';
 import { laterTurn } from '../../runtime/scheduler/yield.js';
@@ -12,28 +12,28 @@ import { summaryOf } from './value-summary.js';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
-/** Of one revision, on the page: a thousand deleted keys are a number. */
+/** The maximum number of changes that are listed per revision. The rest are only counted. */
 const changesMax = 50;
-/** So much is taken apart in one turn. */
+/** The number of bytes to parse before yielding to the event loop. */
 const stepBytes = 256 * 1024;
 
 export class Registry {
   readonly root: string;
   readonly #store: KeyValueStore;
 
-  /** @param root path below which the keys are, such as `/registry` */
+  /** @param root The key prefix, such as `/registry`. */
   constructor(store: KeyValueStore, root: string) {
     this.#store = store;
     this.root = root;
   }
 
-  /** The oldest revision that can still be shown, and the newest. */
+  /** Returns the oldest and the newest available revision. */
   async reach(): Promise<{ readonly oldest: number; readonly revision: number }> {
     const { compactRevision, revision } = await this.#store.status();
     return { oldest: Math.max(1, compactRevision), revision };
   }
 
-  /** `revision` 0: now. */
+  /** Lists the keys at `revision`, where 0 means the current revision. */
   keys(revision: number, mayRead: (key: string) => boolean): AsyncGenerator<KeyPage> {
     return listKeys(this.#store, this.root, revision, mayRead);
   }
@@ -55,12 +55,12 @@ export class Registry {
     return { ...head, ...rowOf(kv), ...(isHidden ? { isHidden } : { value: textOf(kv.value) }) };
   }
 
-  /** What cannot be read as an object may still be one. */
+  /** Checks the key as well as the kind, because a Secret's value may be unparsable. */
   #isSecret(key: string, value: Uint8Array): boolean {
     return key.startsWith(`${this.root}/secrets/`) || kindOf(objectOf(value)) === 'Secret';
   }
 
-  /** Every change of the keys from `from` on, as facts, until `signal` aborts. */
+  /** Emits an event for every change from revision `from` on, until `signal` aborts. */
   async follow(
     from: number,
     tell: (fact: Fact) => void,

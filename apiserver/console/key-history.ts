@@ -1,5 +1,5 @@
-// What became of one key: its last changes, field by field. However long its history and however large its values are, little of it
-// is in memory at a time.
+// Computes the recent history of one key as field-level diffs. Memory use is bounded, regardless of
+// the length of the history and the size of the values.
 import type { KeyValue, KeyValueStore, WatchEvent } from '../../store/index.js';
 import { laterTurn } from '../../runtime/scheduler/yield.js';
 import { changesOf, withoutOwners } from './request-details.js';
@@ -15,18 +15,21 @@ export interface PastChange {
 interface PastEvent {
   readonly revision: number;
   readonly type: 'put' | 'delete';
-  /** Undefined: there was none; empty: nobody knows. */
+  /** The previous value: undefined if the key did not exist, and empty if the value is unknown. */
   readonly before: Uint8Array | undefined;
   readonly after: Uint8Array;
 }
 
 const changesMax = 200;
 const bytesMax = 8 << 20;
-/** So much is taken apart in one turn. */
+/** The number of bytes to parse before yielding to the event loop. */
 const stepBytes = 256 * 1024;
 const nothing = new Uint8Array(0);
 
-/** Newest last, at most 200 of the revisions from `oldest` to `last`; fewer of large values. */
+/**
+ * Returns up to 200 of the latest changes between revisions `oldest` and `last`, oldest first.
+ * Large values reduce the number.
+ */
 export async function keyHistory(
   store: KeyValueStore,
   key: Uint8Array,
@@ -58,7 +61,10 @@ class Newest {
   #bytes = 0;
   #last: Uint8Array | undefined;
 
-  /** What was before is what came last: the store need not look for it. */
+  /**
+   * Takes the previous value from the preceding event, so that the store does not have to look it
+   * up.
+   */
   add(revision: number, { type, kv }: WatchEvent): void {
     const before = type === 'put' && kv.version === 1 ? undefined : (this.#last ?? nothing);
     const after = keptOf(kv);
@@ -75,7 +81,7 @@ class Newest {
 
 const bytesOf = ({ before, after }: PastEvent): number => (before?.length ?? 0) + after.length;
 
-/** Of what is too long to be taken apart it is enough to know that it was there. */
+/** Drops a value that is too large to parse. Only the fact that it existed is needed. */
 const keptOf = ({ value }: KeyValue): Uint8Array => (isTakenApart(value) ? value : nothing);
 
 function pastOf({ revision, type, before: old, after: now }: PastEvent): PastChange {

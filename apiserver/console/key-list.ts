@@ -1,5 +1,5 @@
-// The keys at one moment, for the page, a page at a time: the first thousands with what they hold in some words, of those behind them
-// only the names. Values are read by some megabytes.
+// Lists the keys at one revision, page by page. The first 10,000 keys include a summary of their
+// value; the rest are listed without values. Pages are limited to a few megabytes.
 import { prefixEnd, type KeyValue, type KeyValueStore } from '../../store/index.js';
 import { laterTurn } from '../../runtime/scheduler/yield.js';
 import { objectOf } from './stored-value.js';
@@ -7,7 +7,7 @@ import { summaryOf } from './value-summary.js';
 
 export interface KeyRow {
   readonly key: string;
-  /** 0: it was not looked at. */
+  /** The size of the value, or 0 if the value was not read. */
   readonly bytes: number;
   readonly create: number;
   readonly mod: number;
@@ -18,7 +18,7 @@ export interface KeyRow {
 
 export interface KeyPage {
   readonly revision: number;
-  /** Of all keys, also of those beyond the last page. */
+  /** The total number of keys, including any beyond the last page. */
   readonly count: number;
   readonly keys: readonly KeyRow[];
 }
@@ -29,7 +29,7 @@ const keysMax = 300_000;
 const valuesMax = 10_000;
 const valuesInPage = 200;
 const namesInPage = 2_000;
-/** Large values come in smaller pages: this much is in memory at a time, or a single value. */
+/** The target size of a page. Pages shrink when values are large, down to a single value. */
 const pageBytesMax = 4 << 20;
 const stepBytes = 256 * 1024;
 
@@ -45,7 +45,9 @@ export function rowOf(kv: KeyValue): KeyRow {
   };
 }
 
-/** All pages are of one moment; `revision` 0: now. There is at least one. */
+/**
+ * Yields at least one page. All pages are read at the same revision, and 0 means the current one.
+ */
 export async function* listKeys(
   store: KeyValueStore,
   root: string,
@@ -75,7 +77,10 @@ export async function* listKeys(
   }
 }
 
-/** Resolves with the bytes of all. */
+/**
+ * Calls `task` for each pair, yielding to the event loop periodically. Returns the total size in
+ * bytes.
+ */
 async function inSteps(kvs: readonly KeyValue[], task: (kv: KeyValue) => void): Promise<number> {
   let bytes = 1;
   let sinceTurn = 0;

@@ -1,28 +1,32 @@
-// MemberLink: one member as the page's server sees it, in this process or in another (cli/learn has those).
+// The console server's connection to one member. This file implements it for a member in the same
+// process, and cli/learn for other processes.
 import type { gates, Obstacles } from '../../store/index.js';
 import { Recorder, type Recorded } from './recorder.js';
 import type { Fact } from './events.js';
 
-/** What a member can be told to do, whichever process it lives in. */
+/** A fault injection command for one member. It may be sent to another process. */
 export type MemberOrder =
   | { readonly type: 'arm'; readonly gate: (typeof gates)[number]; readonly client: string }
   | { readonly type: 'disarm'; readonly gate: (typeof gates)[number] }
   | { readonly type: 'release'; readonly id: string }
-  /** Parked: a leader does not hear what the others saved. */
+  /** While parked, a leader does not process its followers' acknowledgments. */
   | { readonly type: 'park'; readonly isParked: boolean }
-  /** Something is held elsewhere: no request may run into its deadline here. */
+  /** Suspends request deadlines while a write is paused on any member. */
   | { readonly type: 'wait'; readonly isPatient: boolean }
   | { readonly type: 'cut'; readonly isCutOff: boolean }
   | { readonly type: 'slow'; readonly syncDelayMs: number };
 
 export interface MemberLink {
   readonly name: string;
-  /** One listener at a time; facts come in order, in batches. */
+  /**
+   * Subscribes to the member's events, which arrive in order and in batches. Only one subscriber is
+   * supported at a time.
+   */
   follow(tell: (facts: readonly Fact[]) => void): () => void;
   order(order: MemberOrder): void;
 }
 
-/** A member of this process. */
+/** A link to a member in this process. */
 export class LocalLink implements MemberLink {
   readonly name: string;
   readonly #recorded: Recorded;

@@ -1,16 +1,19 @@
-// How a member stands, ten times a second, as a fact each time when something about it is new.
+// Polls a member's Raft status ten times per second and emits a `pulse` event whenever it changes.
 import type { Clock, NodePulse, StoreNode } from '../../store/index.js';
 import type { Fact } from './events.js';
 
 export type ToldPulse = Omit<Extract<Fact, { type: 'pulse' }>, 'at' | 'member'>;
 
 const everyMs = 100;
-/** Without a leader, or with one that is late, the time since it was heard is worth telling all the time. */
+/**
+ * After this many intervals without contact from a leader, events include the time since the last
+ * contact.
+ */
 const lateHeartbeats = 3;
 
 const roles = { leader: 'leads', follower: 'follows', candidate: 'asks' } as const;
 
-/** Returns how to stop. */
+/** Starts polling and returns a function that stops it. */
 export function followPulse(
   node: StoreNode,
   clock: Clock,

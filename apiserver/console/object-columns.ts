@@ -1,11 +1,12 @@
-// The columns with which `kubectl get` shows objects, by the folder that their keys are in. Loaded when somebody asks for a table.
+// Finds the `kubectl get` columns for a key prefix. This module is loaded when a table is first
+// requested.
 import { customResourceDefinition } from '../crd/crd-strategy.js';
 import { builtInResources } from '../kinds/built-in-resources.js';
 import { plainColumns } from '../kinds/columns/cells.js';
 import { builtInKinds } from '../kinds/built-in-kinds.js';
 import type { Column } from '../kinds/resource.js';
 
-/** Nothing is made here: addresses and ports play no part. */
+/** The IP and port ranges are placeholders, because no objects are created here. */
 const kinds = builtInKinds({
   serviceIpRanges: ['10.0.0.0/24'],
   nodePortRange: [30_000, 32_767],
@@ -13,7 +14,10 @@ const kinds = builtInKinds({
   storageMigration: true,
 });
 
-/** `path`: below the root, such as `deployments/default/`. What is not built in shows its name and age. */
+/**
+ * `path` is relative to the key root, such as `deployments/default/`. Resources that are not built
+ * in get the name and age columns.
+ */
 export function columnsFor(path: string): readonly Column[] {
   const resource = builtInResources(kinds).find(({ storage }) =>
     [storage.path, storage.kubernetesPath].some((folder) => path.startsWith(`${folder}/`)),

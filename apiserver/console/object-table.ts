@@ -1,4 +1,5 @@
-// A folder's objects as `kubectl get` shows them, at any revision that is not compacted.
+// Renders the objects under a key prefix as a `kubectl get` table, at any revision that has not
+// been compacted.
 import { prefixEnd, type KeyValueStore } from '../../store/index.js';
 import { parseOwnJson } from '../apimachinery/json/json.js';
 import { isJsonObject } from '../apimachinery/kube-object.js';
@@ -9,21 +10,24 @@ import { protobufToJson } from '../storage/stored-protobuf.js';
 export interface ObjectTable {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
-  /** All that there are, if the viewer may read those that are shown; a table has the first ones. */
+  /**
+   * The total number of objects, which may exceed the number of rows. If some rows were hidden from
+   * the viewer, only the visible rows are counted.
+   */
   readonly count: number;
 }
 
 export interface TableQuery {
-  /** Whole, with a slash at the end: `/registry/deployments/default/`. */
+  /** The full key prefix with a trailing slash, such as `/registry/deployments/default/`. */
   readonly folder: string;
-  /** 0: now. */
+  /** 0 means the current revision. */
   readonly revision: number;
-  /** For ages. */
+  /** The time that ages are computed from. */
   readonly nowMs: number;
 }
 
 const rowsMax = 200;
-/** So much is taken apart in one turn. */
+/** The number of bytes to parse before yielding to the event loop. */
 const stepBytes = 256 * 1024;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -53,7 +57,10 @@ export async function objectTable(
   return { columns: columns.map(({ name }) => name.toUpperCase()), rows, count: seen };
 }
 
-/** Undefined: it is no object, or not one of this kind. Others may write to the store, too. */
+/**
+ * Returns undefined if the value is not an object of the expected kind, which is possible because
+ * other clients can write to the store.
+ */
 function cellsOf(
   columns: readonly Column[],
   value: Uint8Array,
@@ -68,6 +75,6 @@ function cellsOf(
   }
 }
 
-/** The name comes first in every table. */
+/** Returns a placeholder row. The name is the first column of every table. */
 const unreadable = (columns: readonly Column[], name: string): string[] =>
   columns.map((_column, at) => (at === 0 ? name : '<unknown>'));

@@ -1,16 +1,22 @@
-// A file that Perfetto (ui.perfetto.dev) and chrome://tracing open: a process a member, on its rows the requests with their steps,
-// beside them how long each entry of the log took to each member's disk. Format: "Trace Event Format", JSON object form.
-// Slices of a row must lie inside one another or apart; what may overlap is written as a pair of nestable events ('b', 'e').
+// Writes a trace for Perfetto (ui.perfetto.dev) and chrome://tracing in the JSON object form of the
+// Trace Event Format. Each member is a process, with tracks for its requests and slices for the
+// time that each log entry took to reach each disk.
+//
+// Slices on one track must nest or be disjoint, so spans that can overlap are written as async
+// event pairs ('b' and 'e').
 import { Journeys, type Journey } from './request-spans.js';
 import type { Fact, Time } from './events.js';
 
 interface TraceEvent {
   readonly name: string;
-  /** X: a slice, b and e: ends of one that may overlap, i: a moment, M: a name. */
+  /**
+   * The phase: X is a complete slice, b and e begin and end an async slice, i is an instant, and M
+   * is metadata.
+   */
   readonly ph: 'X' | 'b' | 'e' | 'i' | 'M';
   readonly pid: number;
   readonly tid: number;
-  /** Microseconds. */
+  /** The timestamp in microseconds. */
   readonly ts?: number;
   readonly dur?: number;
   readonly id?: string;
@@ -21,18 +27,18 @@ interface TraceEvent {
 
 interface Member {
   readonly pid: number;
-  /** Until when each row is taken. */
+  /** The time until which each track is occupied. */
   readonly rows: number[];
-  /** Entries that some member's disk may not have yet. */
+  /** Log entries that may not be on every member's disk yet. */
   entries: { readonly index: number; readonly atMs: Time; readonly bytes: number }[];
-  /** What is on whose disk. */
+  /** The last persisted index of each member. */
   readonly saved: Map<string, number>;
   role: string;
 }
 
-/** Rows of requests begin here; 0 is the member itself. */
+/** The first track for requests. Track 0 holds the member's own events. */
 const firstRow = 1;
-/** Of a member that is away nobody waits for more. */
+/** Limits the pending entries, which would otherwise grow while a member is down. */
 const entriesMax = 2_000;
 
 export class PerfettoFile {
@@ -44,7 +50,7 @@ export class PerfettoFile {
   #isFirst = true;
   #originMs: Time | undefined;
 
-  /** The next piece of the file. */
+  /** Processes events and returns the next chunk of the file. */
   add(facts: readonly Fact[]): string {
     for (const fact of facts) {
       this.#originMs ??= fact.at;
@@ -56,7 +62,7 @@ export class PerfettoFile {
     return this.#take();
   }
 
-  /** The last piece, with the requests that are still under way. */
+  /** Returns the last chunk of the file, which includes the requests in flight. */
   end(atMs: Time): string {
     for (const journey of this.#journeys.cutAt(atMs)) this.#show(journey);
     return `${this.#take()}${this.#isFirst ? head : ''}\n]}\n`;
@@ -105,7 +111,9 @@ export class PerfettoFile {
     }
   }
 
-  /** The first that is free since then, so that the picture stays as high as requests ran side by side. */
+  /**
+   * Allocates the first free track, so that the number of tracks follows the request concurrency.
+   */
   #rowFor({ pid, rows }: Member, from: number, to: number): number {
     const free = rows.findIndex((takenUntil) => takenUntil <= from);
     const row = free < 0 ? rows.length : free;
@@ -139,7 +147,7 @@ export class PerfettoFile {
       member.entries = entries.filter((entry) => entry.index > everywhere);
   }
 
-  /** Who leads since when. */
+  /** Adds an instant event when a member's role or term changes. */
   #stands({ member: name, role, term, at }: Extract<Fact, { type: 'pulse' }>): void {
     const member = this.#member(name);
     const { pid } = member;

@@ -1,19 +1,22 @@
-// The members' processes, where the page is served by who runs them (cli/learn).
+// Control over the members' processes. It is available when their supervisor (cli/learn) serves the
+// console.
 import type { Time } from './events.js';
 
-/** What only who runs the processes can do. Each tells of itself by a `state` fact. */
+/**
+ * Operations that only the supervisor can perform. Their effects are reported as `state` events.
+ */
 export interface Processes {
   kill(member: string): void;
   pause(member: string): void;
-  /** After a kill or a pause. */
+  /** Restarts a killed member or resumes a paused one. */
   start(member: string): void;
-  /** Stops all, and starts them with what the file holds. Resolves when they answer. */
+  /** Stops all members and restarts them from the snapshot file. Resolves when they are serving. */
   restore(file: string): Promise<Restored>;
 }
 
 export interface Restored {
-  /** At which the members go on. */
+  /** The revision at which the members resume. */
   readonly revision: number;
-  /** When they were started. */
+  /** The time at which the members were started. */
   readonly at: Time;
 }

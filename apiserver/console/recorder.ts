@@ -1,5 +1,5 @@
-// Recorder: turns the marks of one server's trace into facts, while somebody follows: for the page, where an eye must keep up
-// (request-sampler.ts), or for a program that chooses the requests it wants. Read next: events.ts.
+// Converts one server's trace marks into console events. For the UI, requests are sampled at a rate
+// that a viewer can follow. Trace exporters supply their own filter instead.
 import { parseRequestInfo, type RequestInfo } from '../http/filters/request-info.js';
 import type { Clock, Marked, Obstacles, StoreNode, Trace } from '../../store/index.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
@@ -9,20 +9,20 @@ import { followPulse } from './member-status.js';
 import { askOf, filledFields } from './request-details.js';
 import type { Fact, Station } from './events.js';
 
-/** The parts of a running server that are looked at. */
+/** The components of a running server that the recorder observes. */
 export interface Recorded {
-  /** As the page calls this member. */
+  /** The member name that the console displays. */
   readonly name: string;
   readonly clock: Clock;
   readonly trace: Trace;
-  /** Undefined: the store is an etcd elsewhere. */
+  /** Undefined if the store is an external etcd. */
   readonly node: StoreNode | undefined;
   readonly obstacles: Obstacles | undefined;
-  /** How members are called that the trace knows by their ids. */
+  /** Returns the name of the member with this ID. */
   readonly nameOf: (member: bigint) => string;
 }
 
-/** Facts without what all facts of a member have in common. */
+/** An event without the fields that are common to all events. */
 type Said = Fact extends infer Each
   ? Each extends Fact
     ? Omit<Each, 'at' | 'member'>
@@ -32,31 +32,41 @@ type Said = Fact extends infer Each
 type Received = Extract<Marked, { mark: 'received' }>;
 
 interface Followed extends Pick<Received, 'method' | 'parent'> {
-  /** What was filled in is told, too: that takes longer than all the rest. */
+  /**
+   * Whether to compute the fields set by defaulting and admission, which costs more than all other
+   * recording.
+   */
   readonly isRead: boolean;
   sent?: { readonly body: Uint8Array; readonly contentType: string };
 }
 
-/** Passed stages of the pipeline -> the station that is left then. */
+/** Maps a completed filter of the request pipeline to the stage that it ends. */
 const stationOfStage: Readonly<Record<string, Station>> = { authorization: 'permission' };
 
-/** Whose requests go on with the client's trace, as in kube-apiserver: anybody else could choose what is recorded. */
+/**
+ * As in kube-apiserver, only these groups continue the client's trace. Otherwise any client could
+ * force its requests to be recorded.
+ */
 const tracingGroups: readonly string[] = [mastersGroup, 'system:monitoring'];
 
 export class Recorder {
   readonly #recorded: Recorded;
   readonly #gathered: Gathered;
   readonly #stops: (() => void)[] = [];
-  /** From the cluster's monotonic clock to the epoch. */
+  /** The offset from the cluster's monotonic clock to Unix time. */
   readonly #epochMs: number;
   readonly #followed = new Map<string, Followed>();
-  /** Undefined: it is for people. */
+  /** Undefined when recording for the UI. */
   readonly #choose: ((received: Received) => boolean) | undefined;
   readonly #pace = new Pace((rate, atMs) => {
     this.#say({ type: 'rate', ...rate }, atMs);
   });
 
-  /** Begins at once. `choose`: the requests that a program wants; it is told neither fields nor how the member stands. */
+  /**
+   * Starts recording.
+   * @param filter Selects the requests to record. With a filter, field changes and member status
+   * are not reported.
+   */
   constructor(
     recorded: Recorded,
     tell: (facts: readonly Fact[]) => void,
@@ -87,7 +97,7 @@ export class Recorder {
       );
   }
 
-  /** What was gathered is told first. */
+  /** Stops recording and flushes the pending events. */
   stop(): void {
     const isRunning = this.#stops.length > 0;
     for (const stop of this.#stops.splice(0)) stop();
@@ -96,12 +106,13 @@ export class Recorder {
   }
 
   #say(said: Said, atMs = this.#recorded.clock.monotonic()): void {
-    // as: the compiler does not put the two halves of a union's member together again.
+    // Safe because this only restores the fields that Omit removed, which TypeScript cannot verify
+    // for a union.
     const fact = { ...said, member: this.#recorded.name, at: this.#epochMs + atMs } as Fact;
     this.#gathered.add(fact);
   }
 
-  /** False: a request that is not followed. */
+  /** Returns false for a new request that is not recorded. */
   #hear(marked: Marked): boolean {
     if (marked.mark === 'received') return this.#received(marked);
     if ('id' in marked) {
@@ -111,7 +122,7 @@ export class Recorder {
     return true;
   }
 
-  /** What happens to many requests at once. */
+  /** Handles marks that do not belong to a single request. */
   #heardOfAll(marked: Exclude<Marked, { id: string }>): void {
     const { atMs } = marked;
     switch (marked.mark) {
@@ -214,7 +225,7 @@ export class Recorder {
   }
 }
 
-/** What cannot be read is refused later; here it is a path like any other. */
+/** Treats a malformed path as a non-resource path. The request pipeline rejects it later. */
 function infoOf(method: string, path: string, search: string): RequestInfo {
   try {
     return parseRequestInfo(method, path, search);

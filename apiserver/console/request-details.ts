@@ -1,4 +1,5 @@
-// What a write became on its way: the fields that were filled in, and what it asks of the store.
+// Describes a write for the console: the fields set by defaulting and admission, and the store
+// transaction.
 import type { Txn } from '../../store/index.js';
 import { changedFields } from '../apimachinery/json/diff.js';
 import { parseYamlDocument } from '../apimachinery/yaml/yaml.js';
@@ -6,17 +7,23 @@ import type { Fact, FieldChange } from './events.js';
 
 interface Asked {
   readonly told: Omit<Extract<Fact, { type: 'asks' }>, 'type' | 'at' | 'member' | 'id'>;
-  /** What is to be stored; undefined: it deletes. */
+  /** The value to store, or undefined for a delete. */
   readonly value: Uint8Array | undefined;
 }
 
 const decoder = new TextDecoder();
 const fieldsMax = 200;
 const valueMax = 200;
-/** Nobody reads the differences of more, and they would take longer than the request. */
+/**
+ * Larger objects are not compared. The diff would be too long to read and would take longer than
+ * the request.
+ */
 const comparedBytesMax = 64 * 1024;
 
-/** Undefined: it writes nothing. Its first operation is the object's own (apiserver/storage/preconditions.ts). */
+/**
+ * Returns undefined if the transaction writes nothing. By convention, its first operation is the
+ * one on the requested object.
+ */
 export function askOf({ compare, success }: Txn): Asked | undefined {
   const [own, ...others] = success;
   if (own?.type !== 'put' && own?.type !== 'delete') return undefined;
@@ -35,7 +42,10 @@ export function askOf({ compare, success }: Txn): Asked | undefined {
   };
 }
 
-/** What of a Secret may be seen by who looks on; annotations may hold all that kubectl applied. */
+/**
+ * Redacts a Secret's data. Annotations are removed too, because kubectl's last-applied annotation
+ * contains the data.
+ */
 function shownOf(kind: unknown, object: unknown): unknown {
   if (kind !== 'Secret' || typeof object !== 'object' || object === null) return object;
   const shown = { ...object, data: undefined, stringData: undefined };
@@ -43,7 +53,10 @@ function shownOf(kind: unknown, object: unknown): unknown {
   return { ...shown, metadata: { ...shown.metadata, annotations: undefined } };
 }
 
-/** Between the whole object that was sent and the one that is stored. A patch is no object: its changes are the key's. */
+/**
+ * Compares the object that the client sent with the stored one. A PATCH yields no changes, because
+ * its body is not a whole object.
+ */
 export function filledFields(
   method: string,
   sent: { readonly body: Uint8Array; readonly contentType: string } | undefined,
@@ -58,7 +71,7 @@ export function filledFields(
   return changesOf(kind, before, after);
 }
 
-/** `kind`: of the object, for what must not be shown of it. */
+/** Returns the changed fields. `kind` determines what is redacted. */
 export const changesOf = (kind: unknown, before: unknown, after: unknown): readonly FieldChange[] =>
   changedFields(shownOf(kind, before), shownOf(kind, after), fieldsMax).map(
     ({ path, before: old, after: now }) => ({
@@ -73,7 +86,7 @@ function objectOf(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // It has passed the server's own reading, which takes YAML, too.
+    // The server also accepts YAML bodies.
     try {
       return parseYamlDocument(text);
     } catch {
@@ -82,7 +95,7 @@ function objectOf(bytes: Uint8Array): unknown {
   }
 }
 
-/** managedFields say who owns what: longer than the object, and of no use here. */
+/** Removes managedFields, which are often longer than the object and irrelevant here. */
 export function withoutOwners(object: unknown): object | undefined {
   if (typeof object !== 'object' || object === null || !('metadata' in object)) return undefined;
   const { metadata } = object;

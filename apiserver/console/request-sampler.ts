@@ -1,4 +1,5 @@
-// Pace: which requests are shown one by one: as many as an eye could follow. Of more it tells how many there were.
+// Samples the requests that the console shows individually, up to a rate that a viewer can follow.
+// Above that rate, it reports only counts.
 import type { Marked } from '../../store/index.js';
 import type { Fact } from './events.js';
 
@@ -7,10 +8,13 @@ type Came = Pick<Extract<Marked, { mark: 'received' }>, 'method' | 'search' | 'u
 export type ToldRate = Pick<Rate, 'requests' | 'writes' | 'followed' | 'overMs'>;
 
 const followedPerSecondMax = 50;
-/** Facts of others name watches: they are few, unless somebody means harm. */
+/**
+ * Watches have their own limit, because other events refer to them. Only an abusive client reaches
+ * it.
+ */
 const watchesPerSecondMax = 100;
 const readPerSecondMax = 10;
-/** People's own commands are seen whatever else comes. */
+/** kubectl requests get a higher limit, so that a user's own commands stay visible under load. */
 const isOfPeople = (agent: string): boolean => agent.startsWith('kubectl');
 
 export class Pace {
@@ -25,12 +29,12 @@ export class Pace {
     this.#tell = tell;
   }
 
-  /** Whether somebody could read about the last one in detail, while so many come. */
+  /** Returns true if the rate is low enough to record field-level details of the latest request. */
   canBeRead(agent: string): boolean {
     return this.#followed <= readPerSecondMax || isOfPeople(agent);
   }
 
-  /** Counts it, and says whether it is one of the few. */
+  /** Counts the request and returns true if it is sampled. */
   follows({ method, search, userAgent, atMs }: Came): boolean {
     if (atMs - this.#startedMs >= 1000) this.#begin(atMs);
     this.#requests++;

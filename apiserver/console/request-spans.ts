@@ -1,5 +1,5 @@
-// Journeys: what facts tell of each request, put together: when it came, how long each step took, what became of it. For files and
-// programs that show requests as spans of time. Read next: perfetto.ts, ../tracing/exporter.ts.
+// Assembles console events into one trace per request: its start, the duration of each step, and
+// its result. The Perfetto and OTLP exporters use these traces.
 import type { Fact, Station, Time } from './events.js';
 
 type Of<Type extends Fact['type']> = Extract<Fact, { type: Type }>;
@@ -12,17 +12,17 @@ export interface Step {
 
 export interface Journey {
   readonly request: Of<'request'>;
-  /** One after the other, without gaps. */
+  /** Consecutive steps, without gaps. */
   readonly steps: readonly Step[];
   readonly endMs: Time;
   readonly user?: string;
   readonly trace?: Of<'user'>['trace'];
-  /** What it wrote, or asked to be deleted. */
+  /** The key that the request wrote or deleted. */
   readonly key?: string;
-  /** Of its log entry. */
+  /** The index of the request's Raft log entry. */
   readonly index?: number;
   readonly revision?: number;
-  /** Absent: it is still under way. */
+  /** Absent while the request has no response. */
   readonly code?: number;
   readonly message?: string;
 }
@@ -37,21 +37,24 @@ const stepOfStation: Readonly<Record<Station, string>> = {
   transaction: 'transaction',
 };
 
-/** Retries of one request; more says nothing new. */
+/** Limits the steps of a request that is retried many times. */
 const stepsMax = 64;
 
 export class Journeys {
   readonly #done: (journey: Journey) => void;
   readonly #open = new Map<string, Growing>();
-  /** Requests whose entry is not applied yet, by its member and index: a commit speaks of all before it. */
+  /**
+   * Requests whose log entry has not been applied yet. A commit or apply event covers all of a
+   * member's entries up to its index.
+   */
   readonly #written = new Set<Growing>();
 
-  /** `done`: the client has its answer, or has gone. */
+  /** @param onComplete Called when the response is complete or the client has disconnected. */
   constructor(done: (journey: Journey) => void) {
     this.#done = done;
   }
 
-  /** Those still under way, as if they ended now. */
+  /** Returns the requests in flight as if they ended at `atMs`. */
   cutAt(atMs: Time): readonly Journey[] {
     return [...this.#open.values()].map((journey) => ({ ...journey, endMs: atMs }));
   }
@@ -139,7 +142,7 @@ export class Journeys {
 
 function step(journey: Growing, name: string, toMs: Time): void {
   const fromMs = journey.endMs;
-  // Another member may have told of something a moment earlier.
+  // Events from different members can arrive slightly out of order.
   if (journey.steps.length < stepsMax && toMs >= fromMs) journey.steps.push({ name, fromMs, toMs });
   journey.endMs = Math.max(fromMs, toMs);
 }

@@ -1,28 +1,29 @@
-// Standing: of facts that are too old to be remembered, those that still hold: how each member is, and which requests are open:
-// watches, and writes that somebody holds. Who comes late needs them to understand the rest.
+// Retains the events that still matter after they are evicted from the event buffer: each member's
+// status, and open requests such as watches and paused writes. A viewer that connects later needs
+// them to interpret newer events.
 import type { Fact } from './events.js';
 
-/** Requests that are open for long are few; this many are remembered. */
+/** The maximum number of open requests to retain. Long-running requests are rare. */
 const requestsMax = 1_000;
-/** One that is tried again and again says nothing new. */
+/** Limits the events of a request that is retried many times. */
 const factsOfRequestMax = 20;
 
 type OfRequest = Extract<Fact, { id: string; type: 'request' | Step }>;
 type Step = 'user' | 'passed' | 'asks' | 'held' | 'released' | 'answered';
 
 export class Standing {
-  /** Newest last. */
+  /** The latest status and state event of each member. */
   readonly #members = new Map<string, Fact>();
-  /** In the order in which they came. */
+  /** The events of each open request, in arrival order. */
   readonly #requests = new Map<string, OfRequest[]>();
 
-  /** As they happened: the page reads them so. */
+  /** The retained events in chronological order, which the UI expects. */
   get facts(): readonly Fact[] {
     const all = [...this.#members.values(), ...[...this.#requests.values()].flat()];
     return all.sort((one, other) => one.at - other.at);
   }
 
-  /** In their order. */
+  /** Processes evicted events, which must be in order. */
   keep(facts: readonly Fact[]): void {
     for (const fact of facts) this.#keep(fact);
   }
@@ -61,7 +62,7 @@ export class Standing {
     }
   }
 
-  /** It could not say that they ended. */
+  /** Drops the requests of a dead member, which could not report that they ended. */
   #forgetRequestsOf(member: string): void {
     for (const [id, [request]] of this.#requests)
       if (request?.member === member) this.#requests.delete(id);

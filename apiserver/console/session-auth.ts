@@ -1,13 +1,14 @@
-// Door: who may see the page. The link that is printed opens it once: its token becomes a cookie of this browser. Other sites are
-// refused by Origin and by where the browser says a request comes from, other names for this machine by Host (DNS rebinding).
+// Session authentication for the console. The printed link has a single-use token that is exchanged
+// for a cookie. Cross-site requests are rejected by Origin and Sec-Fetch-Site, and DNS rebinding by
+// Host.
 import { timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { UserInfo } from '../apimachinery/user-info.js';
 
 export interface Viewer {
-  /** Undefined: whoever runs the server. */
+  /** Undefined for the owner, who opened the printed link. */
   readonly user: UserInfo | undefined;
-  /** False: the token that he came with is good no more. */
+  /** Resolves to false once the viewer's bearer token is no longer valid. */
   readonly isWelcome: () => Promise<boolean>;
 }
 
@@ -28,7 +29,7 @@ export class Door {
   readonly #viewers = new Map<string, Viewer>();
   #port = 0;
 
-  /** @param newSecret 128 bits or more that nobody can guess, in hex */
+  /** @param newSecret Returns at least 128 unpredictable bits, in hex. */
   constructor(
     newSecret: () => string,
     userOfToken: (token: string) => Promise<UserInfo | undefined>,
@@ -41,12 +42,12 @@ export class Door {
     this.#port = port;
   }
 
-  /** Of this server alone: cookies do not know ports. */
+  /** The name includes the port, because browsers share cookies across the ports of a host. */
   get cookieName(): string {
     return `frontdesk-console-${this.#port}`;
   }
 
-  /** Good for one browser. */
+  /** Returns a single-use login link. */
   newLink(): string {
     const token = this.#newSecret();
     this.#links.add(token);
@@ -55,25 +56,28 @@ export class Door {
     return `http://127.0.0.1:${this.#port}/?token=${token}`;
   }
 
-  /** For every request, before anything else. */
+  /** Checks the Host, Origin and Sec-Fetch-Site headers. It must run first for every request. */
   refuses(
     { host = '', origin, ...headers }: IncomingHttpHeaders,
     isPage: boolean,
   ): Refusal | undefined {
-    // Browsers leave out what http:// means anyway.
+    // Browsers omit the default port.
     const port = this.#port === 80 ? '' : `:${this.#port}`;
     const names = ['127.0.0.1', 'localhost', '[::1]'].map((name) => `${name}${port}`);
     if (!names.includes(host))
       return { code: 421, message: `this page is served at http://127.0.0.1:${this.#port} only` };
     const from = headers['sec-fetch-site'];
-    // The link may be clicked anywhere; all else comes from the page itself.
+    // The link may be opened from any site. All other requests must come from the console itself.
     const isForeign = from !== undefined && !['same-origin', 'none'].includes(from);
     if ((origin !== undefined && origin !== `http://${host}`) || (isForeign && !isPage))
-      return { code: 403, message: 'another site may not use this page' };
+      return { code: 403, message: 'cross-site requests are not allowed' };
     return undefined;
   }
 
-  /** The cookie's value, or undefined for a token that is no link's (any more) and no user's. */
+  /**
+   * Creates a session and returns its cookie value. Returns undefined if the token is neither an
+   * unused link token nor a valid bearer token.
+   */
   async enter(token: string): Promise<string | undefined> {
     const isLink = this.#links.delete(token);
     if (isLink) return this.#admit();
@@ -82,7 +86,7 @@ export class Door {
     return user && this.#admit({ user, isWelcome });
   }
 
-  /** Lets in whoever it is given to, as who runs the server. */
+  /** Creates an owner session and returns its cookie. */
   newCookie(): string {
     return `${this.cookieName}=${this.#admit()}`;
   }
@@ -95,8 +99,8 @@ export class Door {
   }
 
   /**
-   * The oldest place of the user who has most: a token lets him in as often as he likes, a link once. Nobody else is to lose his place
-   * by that, and who runs the server last of all.
+   * Picks the oldest session of the user who has the most. A bearer token can create any number of
+   * sessions, which must not evict those of other users. Owner sessions are evicted last.
    */
   #firstToGo(): string {
     const places = new Map<string, string[]>();

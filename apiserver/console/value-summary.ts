@@ -1,11 +1,12 @@
-// What a key holds, in the few words that stand beside its line on the page. A kind without a row of its own shows its phase.
+// Summarizes a stored object in a few words for display next to its key. Kinds without their own
+// summarizer show their phase.
 type Row = (object: Record<string, unknown>) => string;
 
 const at = (value: unknown, ...path: readonly (string | number)[]): unknown =>
   path.reduce<unknown>(
     (found, step) =>
       typeof found === 'object' && found !== null
-        ? (found as Record<string | number, unknown>)[step] // as: a member, or nothing
+        ? (found as Record<string | number, unknown>)[step] // Safe because it is an object.
         : undefined,
     value,
   );
@@ -49,7 +50,7 @@ const byKind: Readonly<Record<string, Row>> = {
       .join(', ');
   },
   ReplicaSet: replicas,
-  // Its values are shown one by one, when they are asked for.
+  // A Secret's data is revealed only on explicit request.
   Secret: () => 'hidden',
   Service: (object) => {
     const port = text(at(object, 'spec', 'ports', 0, 'port'));
@@ -65,6 +66,7 @@ export function summaryOf(object: unknown): string {
   if (typeof object !== 'object' || object === null) return '';
   const kind = text(at(object, 'kind'));
   const row = Object.hasOwn(byKind, kind) ? byKind[kind] : undefined;
-  const words = row ? row(object as Record<string, unknown>) : text(at(object, 'status', 'phase')); // as: checked above
+  // Safe because of the check above.
+  const words = row ? row(object as Record<string, unknown>) : text(at(object, 'status', 'phase'));
   return words.length <= lengthMax ? words : `${words.slice(0, lengthMax - 1)}…`;
 }

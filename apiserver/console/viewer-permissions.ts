@@ -1,4 +1,5 @@
-// Sight: what one viewer may see: the keys of resources that the user may list. What is not known yet is not shown yet.
+// Decides which keys a console viewer may see: those of the resources that the user may list. A key
+// stays hidden while its first authorization decision is pending.
 import type { Authorizer } from '../auth/authorization/authorizer.js';
 import { mastersGroup, type UserInfo } from '../apimachinery/user-info.js';
 import type { Fact } from './events.js';
@@ -8,7 +9,7 @@ export type ResourceOfKey = (key: string) =>
       readonly group: string;
       readonly version: string;
       readonly plural: string;
-      /** '' = of the whole cluster. */
+      /** Empty for cluster-scoped resources. */
       readonly namespace: string;
     }
   | undefined;
@@ -23,24 +24,27 @@ interface Verdict {
   readonly atMs: number;
 }
 
-/** Rights may be taken away while somebody looks. */
+/** Decisions expire, because permissions can be revoked during a session. */
 const verdictKeptMs = 10_000;
-/** Whoever asks for keys that are not there makes up namespaces. */
+/** Limits the cache, because a viewer can request keys in arbitrary namespaces. */
 const verdictsMax = 10_000;
 
 export class Sight {
   readonly #parts: SightParts | undefined;
   readonly #now: () => number;
-  /** Of each viewer, as long as there is one. */
+  /** Cached decisions per viewer, which are released with the session. */
   readonly #verdicts = new WeakMap<UserInfo, Map<string, Verdict>>();
 
-  /** `parts` undefined: nobody but who runs the server comes. */
+  /** `deps` is undefined if only the owner can log in. */
   constructor(parts: SightParts | undefined, now: () => number) {
     this.#parts = parts;
     this.#now = now;
   }
 
-  /** Undefined: everything. */
+  /**
+   * Returns a predicate for the keys that the user may read, or undefined if the user may read all
+   * keys.
+   */
   of(user: UserInfo | undefined): ((key: string) => boolean) | undefined {
     if (user === undefined || user.groups.includes(mastersGroup)) return undefined;
     const verdicts = this.#verdicts.get(user) ?? new Map<string, Verdict>();
@@ -48,7 +52,10 @@ export class Sight {
     return (key) => this.#mayRead(user, key, verdicts);
   }
 
-  /** The fact as this viewer may have it; undefined: not at all. */
+  /**
+   * Returns the event without what the viewer may not see, or undefined if the whole event is
+   * hidden.
+   */
   static shown(fact: Fact, mayRead: (key: string) => boolean): Fact | undefined {
     switch (fact.type) {
       case 'changed': {
@@ -57,7 +64,8 @@ export class Sight {
       }
       case 'asks':
         return mayRead(fact.key) ? fact : undefined;
-      // Who else is there, what they ask for, and what they are told, may name what this one may not read.
+      // These events describe other users and their requests, and may name objects that the viewer
+      // cannot read.
       case 'request':
       case 'user':
       case 'filled':
@@ -87,7 +95,7 @@ export class Sight {
       ({ allowed }) => keep(allowed),
       () => verdicts.delete(id),
     );
-    // Until the answer is there it is as it was.
+    // The previous decision applies until the new one arrives.
     return keep(known?.isAllowed === true);
   }
 }

@@ -1,5 +1,5 @@
-// Witness: hears the story's facts and says what was done, in the terms in which lessons ask for it: a request and its answer are one
-// deed, and so are a member's end and the part that it played. Read next: lesson.ts (who asks).
+// Derives the actions that lesson steps wait for from console events. For example, a request and
+// its response become one action, and a member's failure is combined with its Raft role.
 import type { Fact, Time } from '../events.js';
 
 export type Deed = { readonly at: Time } & (
@@ -7,25 +7,25 @@ export type Deed = { readonly at: Time } & (
       readonly type: 'answered';
       readonly verb: string;
       readonly plural: string;
-      /** Without its query. */
+      /** The path without its query string. */
       readonly path: string;
       readonly code: number;
       readonly ms: number;
     }
-  /** A key was written or removed. `version` 1: it is new. */
+  /** A key was written or deleted. `version` is 1 for a new key. */
   | {
       readonly type: 'put' | 'delete';
       readonly plural: string;
       readonly version: number;
       readonly bytes: number;
     }
-  /** A client that watches was told of a change. */
+  /** A watch received an event. */
   | { readonly type: 'told' }
   | {
       readonly type: 'member';
       readonly state: Extract<Fact, { type: 'state' }>['state'];
       readonly led: boolean;
-      /** How many do not run as they should, this one included. */
+      /** The number of unhealthy members after this change. */
       readonly away: number;
     }
   | { readonly type: 'compacted' }
@@ -35,7 +35,7 @@ export type Deed = { readonly at: Time } & (
 
 type Asked = Extract<Fact, { type: 'request' }>;
 
-/** Requests without an answer yet; of more the oldest are forgotten. */
+/** The maximum number of open requests to track. The oldest are dropped first. */
 const askedMax = 1000;
 
 export class Witness {
@@ -77,7 +77,10 @@ export class Witness {
     }
   }
 
-  /** A watch is answered twice when its stream ends with a refusal: it is kept until it has ended. */
+  /**
+   * The request stays tracked until it ends, because a watch that fails mid-stream gets a second
+   * response event.
+   */
   #answered({ id, code, at }: Extract<Fact, { type: 'answered' }>): readonly Deed[] {
     const asked = this.#asked.get(id);
     if (asked === undefined) return [];
@@ -92,9 +95,9 @@ export class Witness {
     return { type: 'member', at, state, led: member === this.#leader, away: this.#away.size };
   }
 
-  /** Every member tells of a compaction. */
+  /** Detects a compaction once, although every member reports it. */
   #pulse({ leader, compacted = 0, at }: Extract<Fact, { type: 'pulse' }>): readonly Deed[] {
-    // While nobody leads, who led last is who has ended.
+    // Keep the last leader during an election, so that its failure can be attributed to the leader.
     this.#leader = leader ?? this.#leader;
     const before = this.#compacted;
     this.#compacted = Math.max(compacted, before ?? 0);

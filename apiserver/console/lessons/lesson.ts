@@ -1,40 +1,41 @@
-// Lesson: what a lesson is made of, and when a step of it is done. Lessons are data, one file each; the page's drawer and docs/lessons/
-// are made from them. A step waits for something that the real store did, not for words that somebody typed. Read next: action-detector.ts.
+// The lesson format and the matching of step conditions. Each lesson is a data file, from which the
+// UI's drawer and docs/lessons/ are generated. A step completes when the cluster performs an
+// action, regardless of the command that caused it.
 import type { Order } from '../events.js';
 import type { Deed } from './action-detector.js';
 
 export interface Lesson {
   readonly title: string;
   readonly minutes: number;
-  /** What it is about, before anything is done. */
+  /** The introduction, shown before the first step. */
   readonly about: string;
   readonly steps: readonly Step[];
-  /** Three members whose processes can be stopped: those of `frontdesk learn`. */
+  /** Set if the lesson needs the three killable members of `frontdesk learn`. */
   readonly needs?: 'members';
-  /** How long writes take is told while it is open. */
+  /** Set if the UI shows write latency during the lesson. */
   readonly measures?: true;
-  /** Removes what the steps have made, so that they can be done again. */
+  /** A command that deletes the lesson's objects, so that it can be repeated. */
   readonly again?: string;
 }
 
-/** Texts are sentences with `code` and [links](https://…), as in Markdown. */
+/** One step of a lesson. Its texts may use Markdown `code` and [links](https://…). */
 export interface Step {
-  /** What is about to happen, and what to look at. */
+  /** Explains what is about to happen and what to look at. */
   readonly before: string;
-  /** One line for a terminal. */
+  /** A one-line shell command. */
   readonly command: string;
-  /** The same by a button of the page. */
+  /** The equivalent control command, which the UI offers as a button. */
   readonly order?: Order;
   readonly until: Wanted;
-  /** What has happened; true however it was done. */
+  /** Explains the result. It must be true however the step was completed. */
   readonly after: string;
 }
 
-/** One value, one of some, or a number that is big enough. */
+/** Matches one value, any of several values, or a number with a lower bound. */
 type Match<Value> =
   Value | readonly Value[] | (Value extends number ? { readonly atLeast: number } : never);
 
-/** A deed with these properties; those that are not named do not matter. */
+/** Matches an action that has these properties. Omitted properties match anything. */
 export type Wanted = Deed extends infer Each
   ? Each extends Deed
     ? { readonly type: Each['type']; readonly times?: number } & {

@@ -1,4 +1,4 @@
-// The lessons, in the order in which people learn. Their numbers are their places here.
+// The lessons in teaching order. A lesson's number is its position in this list.
 import { whatIsStored } from './1-what-is-stored.js';
 import { onePodOneKey } from './2-one-pod-one-key.js';
 import { twoWriters } from './3-two-writers.js';

@@ -1,4 +1,4 @@
-// Where a term is explained by those who made it.
+// Links to the upstream documentation of the terms that lessons use.
 const etcd = 'https://etcd.io/docs/v3.6';
 const kubernetes = 'https://kubernetes.io/docs';
 

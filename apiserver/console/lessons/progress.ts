@@ -1,16 +1,16 @@
-// Progress: where somebody is in a lesson. Each deed of the real store may end the step that waits for it; what was done before the step
-// began does not count, also when it is told again.
+// Tracks a learner's progress through a lesson. A matching action completes the current step.
+// Actions from before the step began are ignored, even if they are replayed.
 import type { Time } from '../events.js';
 import { isWanted, type Lesson } from './lesson.js';
 import type { Deed } from './action-detector.js';
 
-/** How far somebody is, as it can be kept. */
+/** The serializable state of a lesson in progress. */
 export interface Place {
-  /** Steps that are behind. */
+  /** The number of steps that were completed or skipped. */
   readonly step: number;
-  /** Those among them that were not done. */
+  /** The indexes of the skipped steps. */
   readonly skipped: readonly number[];
-  /** What happened until then does not count for the next step. */
+  /** Actions up to this time do not count for the current step. */
   readonly since: Time;
 }
 
@@ -36,7 +36,7 @@ export class Progress {
     return this.#place.step >= this.lesson.steps.length;
   }
 
-  /** Whether a step is done by it. */
+  /** Returns true if the action completes the current step. */
   hear(deed: Deed): boolean {
     const { step, since, skipped } = this.#place;
     const wanted = this.lesson.steps[step]?.until;

@@ -1,9 +1,10 @@
-// Speed: how long the last write took, and how much of that its log entry needed to be on enough disks. Read next: action-detector.ts.
+// Measures the latency of the last write, and how much of it was spent committing the Raft log
+// entry.
 import type { Fact, Time } from '../events.js';
 
 export interface Measured {
   readonly ms: number;
-  /** From the first log that had the entry until it counted. */
+  /** The time from appending the entry until it was committed. */
   readonly logMs: number;
   readonly bytes: number;
 }
