@@ -1,4 +1,5 @@
-// The page: one sentence, one score, one bar. Read next: apiserver/console/ui/state/app-state.tsx (what it knows), apiserver/console/ui/components/timeline/timeline.tsx (how it is drawn).
+// The UI's entry point. It renders the caption, the timeline or request flow view, and the playback
+// bar.
 import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { addressWriter } from './state/url-sync.js';
@@ -29,7 +30,7 @@ function Page({ desk }: { readonly desk: Desk }) {
   );
 }
 
-/** What was refused, in the server's words; or that there is no server. */
+/** Shows the server's last error message, or a notice that the connection was lost. */
 function Complaint({ desk }: { readonly desk: Desk }) {
   const isLost = desk.hello.value !== undefined && !desk.isConnected.value;
   const text = isLost
@@ -43,7 +44,7 @@ function Complaint({ desk }: { readonly desk: Desk }) {
   );
 }
 
-/** Typed after a slash; what is found is drawn as lines of the score. */
+/** The key filter input, which the slash key opens. Matching keys become timeline rows. */
 function Filter({ desk }: { readonly desk: Desk }) {
   const { pad, ruler, text, left } = desk.layout.value;
   const filter = desk.filter.value;

@@ -1,4 +1,4 @@
-// What is said of a write that somebody holds, and of those behind it.
+// Captions for a write that is paused at a breakpoint, and for the writes queued behind it.
 import {
   big,
   dim,
@@ -38,7 +38,7 @@ export const leftSentence: RequestSentence = {
   evidence: ({ request }) => terminal(request, dim('^C')),
 };
 
-/** What it is at this moment. */
+/** Builds the detail panel for the request's state at its breakpoint. */
 function held({ memory, request, picture }: About): Evidence {
   switch (request.holds.at(-1)?.gate) {
     case 'transaction':
@@ -55,7 +55,10 @@ function held({ memory, request, picture }: About): Evidence {
   }
 }
 
-/** Before the log all stand in one queue; before that others overtake. */
+/**
+ * Describes the effect on other writes. They queue behind a write that is paused at the Raft log,
+ * and overtake one that is paused earlier.
+ */
 function behind({ memory, request, picture: { real } }: About): string {
   const gate = request.holds.at(-1)?.gate;
   if (gate === 'admission' || gate === 'transaction') return 'Other writes overtake it.';

@@ -1,14 +1,14 @@
-// Who sends a request: a person at a terminal, or a program. Told by the name with which the client introduces itself.
+// Classifies requests, for example as interactive or automated by their User-Agent.
 import type { Request } from '../state/records.js';
 
 const tools = new Set(['kubectl', 'helm', 'curl', 'k9s', 'kustomize', 'Mozilla', 'frontdesk-cli']);
 
-/** `kubectl/v1.36.0 (linux/amd64) …` -> `kubectl`. */
+/** Returns the product name of a User-Agent: `kubectl` for `kubectl/v1.36.0 (linux/amd64) …`. */
 export const programOf = (agent: string): string => /^[^/\s]+/.exec(agent)?.[0] ?? 'somebody';
 
 export const isPerson = ({ agent }: Request): boolean => tools.has(programOf(agent));
 
-/** They come all the time, and nobody asks why. */
+/** Resources with constant background traffic that is not worth narrating. */
 const chatter = new Set(['leases', 'events', 'endpointslices', 'endpoints', 'tokenreviews']);
 const writes = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
 

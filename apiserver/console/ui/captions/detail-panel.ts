@@ -1,5 +1,5 @@
-// Evidence: what stands below the sentence, as the viewer knows it: the terminal, YAML with what was filled in, the transaction,
-// who has it on disk. Columns of lines.
+// Builds the detail panel below a caption as columns of text lines: a terminal, a YAML diff, a
+// transaction or disk timings.
 import type { FieldChange } from '../../events.js';
 import { commandOf } from './kubectl-commands.js';
 import type { Memory } from '../state/event-store.js';
@@ -30,7 +30,7 @@ export const terminal = (request: Request, ...answer: readonly Line[]): Evidence
 
 const columnLines = 7;
 
-/** In two columns; what does not fit is counted. */
+/** Lays lines out in up to two columns, and replaces the overflow with a count. */
 export function inColumns(lines: readonly Line[]): Evidence {
   const max = 2 * columnLines;
   const fitting = lines.length <= max ? lines : lines.slice(0, max - 1);
@@ -42,7 +42,9 @@ export function inColumns(lines: readonly Line[]): Evidence {
 
 const lastDot = /\.(?![^[]*\])/g;
 
-/** `spec.template.spec.dnsPolicy` -> where it is, and its own name. */
+/**
+ * Splits a field path such as `spec.template.spec.dnsPolicy` into its parent path and field name.
+ */
 function splitPath(path: string): readonly [string, string] {
   const dots = [...path.matchAll(lastDot)];
   const at = dots.at(-1)?.index ?? -1;
@@ -51,13 +53,13 @@ function splitPath(path: string): readonly [string, string] {
 
 const pathMax = 26;
 
-/** `spec.template.spec.containers[web]` -> `…spec.containers[web]`. */
+/** Shortens `spec.template.spec.containers[web]` to `…spec.containers[web]`. */
 function shortPath(path: string): string {
   const [above, name] = splitPath(path);
   return path.length <= pathMax ? path : `…${splitPath(above)[1]}.${name}`;
 }
 
-/** Nobody learns from them what the server has filled in. */
+/** Server-managed fields that would only clutter the diff. */
 const dull =
   /^metadata\.(?:uid|creationTimestamp|generation|resourceVersion|annotations|managedFields)|^status\b/;
 
@@ -78,7 +80,8 @@ export function yamlOf(changes: readonly FieldChange[]): readonly Line[] {
 }
 
 export function transactionOf({ asks, answered, plural, namespace, name }: Request): Evidence {
-  // A copy that is too old is refused before the store is asked.
+  // A stale resourceVersion is rejected before any transaction is sent, so fall back to the
+  // response.
   const expected = asks?.expected ?? answered?.expected ?? 0;
   const key = shortKey(asks?.key ?? `${plural}/${namespace}/${name}`);
   const condition = expected === 0 ? 'has no revision' : `is still at revision ${expected}`;
@@ -88,7 +91,7 @@ export function transactionOf({ asks, answered, plural, namespace, name }: Reque
   return big(plain(`if   ${key}  ${condition}`), plain(`then ${act}${others}`), dim(otherwise));
 }
 
-/** Each disk with its time, since the entry was made. */
+/** Lists the time from appending the entry until each member persisted it. */
 export function disksOf(memory: Memory, request: Request, real: number): Evidence {
   const column = request.place === undefined ? undefined : memory.column(request.place);
   const index = column?.index;

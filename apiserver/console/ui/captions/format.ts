@@ -1,4 +1,4 @@
-// How things are called in a sentence: people, kinds, objects, members, times, sizes.
+// Formats users, kinds, objects, durations and sizes for captions.
 import { isPerson, programOf } from './client-kinds.js';
 import type { Request } from '../state/records.js';
 
@@ -29,16 +29,19 @@ const singular = (plural: string): string =>
 
 const capital = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
-/** `deployments` -> `Deployment`. */
+/** Converts a resource such as `deployments` to its kind, `Deployment`. */
 export const kindOf = (plural: string): string => kinds[plural] ?? capital(singular(plural));
 
-/** `deployments` in the group apps -> `deployment.apps`, as kubectl prints it. */
+/** Returns the type as kubectl prints it, such as `deployment.apps`. */
 export function typeOf({ plural, path }: Request): string {
   const group = /^\/apis\/([^/]+)\//.exec(path)?.[1];
   return group === undefined ? singular(plural) : `${singular(plural)}.${group}`;
 }
 
-/** A user with a person's name, else the program that speaks for somebody. */
+/**
+ * Returns a display name for the requester: the user name if it looks like a person's, or else the
+ * ServiceAccount or client name.
+ */
 export function whoOf(request: Request): string {
   const { user, agent } = request;
   if (isPerson(request))
@@ -47,21 +50,27 @@ export function whoOf(request: Request): string {
   return account ?? programOf(agent);
 }
 
-/** At the beginning of a sentence a person's name has a capital; a program's name stays as it is. */
+/**
+ * Returns the requester as the subject of a sentence. A person's name is capitalized, but a client
+ * name is not.
+ */
 export function subjectOf(request: Request): string {
   const who = whoOf(request);
   if (!isPerson(request)) return 'A controller';
   return who === request.user ? capital(who) : who;
 }
 
-/** A new object is sent to its collection: its name is known from the key that it asks for. */
+/**
+ * Returns the object's name. A create has no name in its URL, so the name comes from the key that
+ * it writes.
+ */
 export const nameOf = ({ name, asks }: Request): string =>
   name === '' && asks !== undefined ? asks.key.slice(asks.key.lastIndexOf('/') + 1) : name;
 
 export const objectOf = (request: Request): string =>
   nameOf(request) === '' ? request.plural : `${kindOf(request.plural)} ${nameOf(request)}`;
 
-/** 0.4 ms, 13 ms, 2.1 s. */
+/** Formats a duration, such as 0.4 ms, 13 ms or 2.1 s. */
 export function duration(ms: number): string {
   if (ms < 9.95) return `${ms.toFixed(1)} ms`;
   if (ms < 1000) return `${Math.round(ms)} ms`;
@@ -79,7 +88,7 @@ const numbers = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'e
 export const numberWord = (value: number): string => numbers[value] ?? String(value);
 export const startsSentence = capital;
 
-/** `/registry/pods/default/web` -> `pods/default/web`. */
+/** Strips the `/registry/` prefix from a key. */
 export const shortKey = (key: string): string => key.replace(/^\/registry\//, '');
 
 export const plus = (count: number, one: string, many = `${one}s`): string =>

@@ -1,4 +1,4 @@
-// Help: what the keyboard does. Everything on the page can be reached with it.
+// The keyboard help. Every control in the UI is reachable by keyboard.
 import { inColumns, plain } from './detail-panel.js';
 import type { ChosenWords } from './selection.js';
 

@@ -1,18 +1,18 @@
-// The command that a request came from, as far as it can be known: kubectl names itself, and most of its commands sign their writes
-// with a field manager of their own. And what kubectl prints when it has its answer.
+// Reconstructs the kubectl command behind a request, and the output that it prints. kubectl is
+// recognized by its User-Agent, and most subcommands by their field manager.
 import { shellWord } from '../../../apimachinery/shell-quote.js';
 import { isPerson, programOf } from './client-kinds.js';
 import { kindOf, nameOf, typeOf } from './format.js';
 import type { Request } from '../state/records.js';
 
-/** Some kinds are made from a file only, others need to be told more than a name. */
+/** Some kinds can only be created from a file, and others need more arguments than a name. */
 function madeBy(object: string): string {
   if (/^(?:pod|service|replicaset|daemonset|statefulset) /.test(object)) return 'create -f …';
   if (/^(?:deployment|job|cronjob) /.test(object)) return `create ${object} --image=…`;
   return `create ${object.replace(/^secret /, 'secret … ')}`;
 }
 
-/** The field manager in the query -> the command. */
+/** Commands by the `fieldManager` query parameter. */
 const signed: Readonly<Record<string, (object: string, name: string) => string>> = {
   'kubectl-client-side-apply': () => 'apply -f …',
   'kubectl-create': madeBy,
@@ -46,7 +46,8 @@ const isScale = (path: string): boolean => /\/scale(?:\?|$)/.test(path);
 
 export function commandOf(request: Request): string {
   const { agent, verb, plural, namespace, path, method } = request;
-  // Names of roles may hold anything, and what stands here is copied into terminals.
+  // Quote the name, because role names can contain any character and users paste this command into
+  // a shell.
   const name = shellWord(nameOf(request));
   const [address = ''] = path.split('?');
   if (!isPerson(request) || programOf(agent) !== 'kubectl') return `${method} ${address}`;
@@ -59,7 +60,7 @@ export function commandOf(request: Request): string {
   return `kubectl ${words}${place}`;
 }
 
-/** The field manager -> what its command says that it has done. */
+/** The past-tense verb that kubectl prints, by field manager. */
 const doneAs: Readonly<Record<string, string>> = {
   'kubectl-annotate': 'annotated',
   'kubectl-autoscale': 'autoscaled',
@@ -79,7 +80,7 @@ const done: Readonly<Record<string, string>> = {
   delete: 'deleted',
 };
 
-/** The terminal's last line. */
+/** Returns the line that the client prints for the response. */
 export function outcomeOf(request: Request): string {
   const { answered, verb, plural, path } = request;
   const name = nameOf(request);
@@ -92,7 +93,7 @@ export function outcomeOf(request: Request): string {
   return name === '' ? `${kindOf(plural)} ${what}` : `${typeOf(request)}/${name} ${what}`;
 }
 
-/** As kubectl names them between its brackets. */
+/** The status reasons that kubectl prints in parentheses, by HTTP status code. */
 export const reasons: Readonly<Record<number, string>> = {
   400: 'BadRequest',
   401: 'Unauthorized',

@@ -1,4 +1,4 @@
-// What is known of one member at the moment that is shown: what it does, and how far its log has come.
+// The caption for a selected member: its role and its log progress at the displayed time.
 import type { Memory } from '../state/event-store.js';
 import { answers, leaderOf, membersAt } from '../view-model/members.js';
 import { plain } from './detail-panel.js';

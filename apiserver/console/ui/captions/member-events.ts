@@ -1,4 +1,4 @@
-// What is said of members: faults, silence, votes, returns; and when more happens than can be told.
+// Captions for member events (faults, elections and recovery) and for high load.
 import { big, dim, plain } from './detail-panel.js';
 import { answers, majorityOf } from '../view-model/members.js';
 import { numberWord, plus, startsSentence } from './format.js';
@@ -7,7 +7,7 @@ import type { OtherSentence, Told } from './types.js';
 const stateOf = ({ members, beat }: Told): string =>
   members.find(({ name }) => name === beat.member)?.state ?? 'runs';
 
-/** Whether it led when this happened to it. */
+/** Returns true if the member was the leader when the event happened. */
 function ledBefore({ memory, beat }: Told): boolean {
   const pulses = memory.member(beat.member ?? '').pulses;
   return pulses.findLast(({ at }) => at <= beat.at)?.role === 'leads';

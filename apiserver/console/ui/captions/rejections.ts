@@ -1,4 +1,4 @@
-// What is said when a request is refused: by which rule, and what the client reads.
+// Captions for rejected requests, with the reason and the error that the client prints.
 import { isPerson, isWrite } from './client-kinds.js';
 import { reasons } from './kubectl-commands.js';
 import { big, plain, refused, terminal, type Evidence } from './detail-panel.js';
@@ -6,7 +6,7 @@ import { duration, kindOf, objectOf, subjectOf, whoOf } from './format.js';
 import type { About, RequestSentence } from './types.js';
 
 const code = ({ request }: About): number => request.answered?.code ?? 0;
-/** Which object it is, everybody sees. */
+/** Shortens the error message. The object's name is already on screen. */
 const message = ({ request }: About): string =>
   (request.answered?.message ?? '')
     .replace(/^Operation cannot be fulfilled on [^:]+:/, '…')
@@ -104,6 +104,9 @@ export const refusals: readonly RequestSentence[] = [
   },
 ];
 
-/** A stale copy is refused before the store is asked: the key has to be known from the request. */
+/**
+ * Derives the key from the request, because a stale resourceVersion is rejected before any
+ * transaction names the key.
+ */
 export const keyOfRequest = ({ plural, namespace, name }: About['request']): string =>
   ['/registry', plural, namespace, name].filter((part) => part !== '').join('/');

@@ -1,5 +1,5 @@
-// All that is known of one request: the command and the HTTP call, what was filled in, the compare and the put, its entry and revision,
-// who was told, and how long each step took.
+// The details of a selected request: its command, HTTP call, defaulted fields, transaction, log
+// entry, notified watchers and timings.
 import { revisionOf } from '../state/entry-revisions.js';
 import { stations, type Station } from '../../events.js';
 import { commandOf, outcomeOf } from './kubectl-commands.js';
@@ -66,7 +66,7 @@ export function requestWords(memory: Memory, request: Request): ChosenWords {
   const column = memory.column(request.place ?? Infinity);
   const made = revisionOf(memory, request);
   const moments = momentsOf(memory, request);
-  // Since it came, and since the moment before.
+  // Show the time since the request arrived and since the previous milestone.
   const times = moments.map(({ what, at: when }, n) => {
     const took = duration(when - (moments[n - 1]?.at ?? at));
     return plain(`${duration(when - at).padStart(8)} ${`+${took}`.padStart(9)}  ${what}`);

@@ -1,4 +1,4 @@
-// What is said of a request on its way, from the command to the answer.
+// Captions for each stage of a request, from the command to the response.
 import { shellWord } from '../../../apimachinery/shell-quote.js';
 import { isPerson } from './client-kinds.js';
 import { commandOf, outcomeOf } from './kubectl-commands.js';
@@ -30,7 +30,7 @@ import { heldSentence, leftSentence } from './breakpoints.js';
 import { refusals } from './rejections.js';
 
 const isStatus = ({ request }: About): boolean => /\/status(?:\?|$)/.test(request.path);
-/** A path that would take a line of its own loses its beginning. */
+/** Longer paths are shortened from the start, so that they do not need a line of their own. */
 const pathMax = 46;
 function http({ request }: About): string {
   const [path = ''] = request.path.split('?');
@@ -217,7 +217,10 @@ const deeds: Readonly<Record<string, string>> = {
 const aThing = ({ verb, plural, name }: Request): string =>
   verb === 'create' || name === '' ? `a new ${kindOf(plural)}` : `the ${kindOf(plural)} ${name}`;
 
-/** More may have it by the time at which it is decided. */
+/**
+ * Builds the quorum caption. More members than a quorum may have persisted the entry by the time it
+ * commits.
+ */
 function enough({ memory, request, members, beat }: About): string {
   const index = memory.column(request.place ?? Infinity)?.index ?? Infinity;
   const disks = [...memory.members.values()].filter(

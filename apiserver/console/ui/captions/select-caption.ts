@@ -1,6 +1,5 @@
-// Words: the sentence in large type, the line under it that says why, and the evidence. Made by a table of sentence makers: the first
-// whose scene and condition fit speaks. Plain, short English; names, keys, revisions and times are real. Read next:
-// request-events.ts, member-events.ts.
+// Selects the caption for a frame. The first template whose scene and condition match is used.
+// Captions use short, plain English, with real names, keys, revisions and times.
 import { revisionOf } from '../state/entry-revisions.js';
 import { big, dim, inColumns, plain } from './detail-panel.js';
 import type { Memory } from '../state/event-store.js';
@@ -13,7 +12,7 @@ import { requestSentences } from './request-events.js';
 
 const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hello';
 
-/** Before anything has happened: what there is, and how to begin. */
+/** The caption before any event, which explains the view and suggests a first command. */
 const opening = (picture: Picture, kubeconfig?: string): Words => ({
   say: 'This is all that a cluster remembers.',
   more:
@@ -25,7 +24,7 @@ const opening = (picture: Picture, kubeconfig?: string): Words => ({
       : inColumns([plain(`$ export KUBECONFIG=${kubeconfig}`), plain(`$ ${firstCommand}`)]),
 });
 
-/** `kubeconfig`: where a terminal finds it. */
+/** `kubeconfig` is the path to show in the suggested command. */
 export function wordsFor(memory: Memory, picture: Picture, kubeconfig?: string): Words {
   const { beat } = picture;
   if (picture.real === 0 && picture.revision > 0 && picture.shown < 0) return past(picture);

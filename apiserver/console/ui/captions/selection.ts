@@ -1,5 +1,5 @@
-// What a chosen thing tells: a change its diff, a key its value, a column its entry, a request all that is known of it. In the place of
-// the sentence; what is long can be read below, over the paper.
+// Captions for a selected item: the diff of a change, the value of a key, or the entry of a column.
+// Long content goes into a details sheet.
 import { shellWord } from '../../../apimachinery/shell-quote.js';
 import type { Chosen } from '../state/selection.js';
 import type { KeyAnswer } from '../state/api-types.js';
@@ -12,9 +12,9 @@ import type { Words } from './types.js';
 
 export interface Sheet {
   readonly text?: string;
-  /** Columns that a room reads together. */
+  /** Uses the large font, for tables that an audience reads. */
   readonly isBig?: boolean;
-  /** The newest first; each can be chosen. */
+  /** The key's history, newest first. Each entry can be selected. */
   readonly past?: readonly {
     readonly revision: number;
     readonly what: string;
@@ -25,7 +25,7 @@ export interface Sheet {
 
 export interface ChosenWords extends Words {
   readonly sheet?: Sheet;
-  /** What belongs to it, and can be looked at next. */
+  /** Related items that can be selected next. */
   readonly next?: readonly { readonly label: string; readonly chosen: Chosen }[];
 }
 
@@ -34,10 +34,13 @@ const requestOf = (column: Column | undefined): NonNullable<ChosenWords['next']>
     ? []
     : [{ label: 'Its request', chosen: { type: 'request', id: column.request } }];
 
-/** Of one change. */
+/** The maximum number of diff lines per change. */
 const linesMax = 10;
 
-/** Who owns which field, and what kubectl remembers, is longer than the object: a line says that it is there. */
+/**
+ * Collapses managedFields and kubectl's last-applied annotation to one line each, because they are
+ * often longer than the object.
+ */
 export const folded = (yaml: string): string =>
   yaml
     .replace(/^( *)managedFields:\n(?:\1[- ].*\n?)+/m, (all, indent: string) => {
@@ -50,7 +53,7 @@ const nameOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
 type Change = Pick<KeyAnswer['history'][number], 'type' | 'changes'>;
 
-/** All that a new object has is its value: there is nothing to compare. */
+/** Returns true if the change creates the object, in which case there is no diff to show. */
 const isCreation = ({ type, changes }: Change): boolean =>
   type === 'put' && changes.some(({ path, old }) => path === 'kind' && old === undefined);
 
@@ -86,7 +89,7 @@ export function changeWords(
     say: `${nameOf(key)} at revision ${revision}`,
     more: entryOf(memory, column),
     next: [{ label: 'The whole key', chosen: { type: 'key', key } }, ...requestOf(column)],
-    // A command is not broken into columns.
+    // A short diff uses one column, so that the command stays on one line.
     evidence: known.length > 5 ? evidence : { ...evidence, columns: [evidence.columns.flat()] },
   };
 }

@@ -1,4 +1,5 @@
-// What stands beside each station: its name, and once the request was there, what it said.
+// The labels of the request stages: a title, and a note with the result once the request has
+// reached the stage.
 import type { Station } from '../../events.js';
 import { commandOf, outcomeOf } from './kubectl-commands.js';
 import { plus, whoOf } from './format.js';
@@ -20,7 +21,7 @@ export function noteOf(
   { request, isAnswered, isRefused, to }: ThreadNow,
 ): string {
   const { asks, answered, filled = [], verb, plural, passed } = request;
-  // Where it was refused it has not passed.
+  // A rejected request has not passed the stage that rejected it.
   const isEnd = isRefused && answered !== undefined && passed[station] === undefined;
   switch (station) {
     case 'client':

@@ -1,11 +1,11 @@
-// A folder's objects at the chosen moment, in columns as `kubectl get` prints them.
+// The caption and `kubectl get` table for a key prefix at the displayed revision.
 import { shortKey } from './format.js';
 import type { TableAnswer } from '../state/api-types.js';
 import type { ChosenWords } from './selection.js';
 
 const apart = 3;
 
-/** Each column is as wide as its widest cell. */
+/** Pads each column to the width of its widest cell. */
 function aligned(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, n) =>
     Math.max(...rows.map((cells) => cells[n]?.length ?? 0)),

@@ -1,4 +1,5 @@
-// A sentence maker: for which scene it speaks, under which condition, and with which words.
+// Types for captions and caption templates. A template applies to one scene, optionally under a
+// condition.
 import type { Evidence } from './detail-panel.js';
 import type { Memory } from '../state/event-store.js';
 import type { MemberNow } from '../view-model/members.js';
@@ -12,7 +13,7 @@ export interface Words {
   readonly evidence?: Evidence | undefined;
 }
 
-/** What a lesson says in the sentence's place, and the one command that it puts at the prompt. */
+/** A lesson's replacement for the caption, with the command to show at the prompt. */
 export interface Lesson {
   readonly say: string;
   readonly more: string;
@@ -20,7 +21,7 @@ export interface Lesson {
   readonly isDone: boolean;
 }
 
-/** What a sentence is made from. */
+/** The data that a caption is built from. */
 export interface Told {
   readonly memory: Memory;
   readonly beat: Beat;
@@ -31,7 +32,7 @@ export interface Told {
 
 export interface About extends Told {
   readonly request: Request;
-  /** The first key that the request has changed, and how. */
+  /** The value summary of the key that the request changed. */
   readonly summary: string;
   readonly revision: number;
 }

@@ -1,4 +1,5 @@
-// Gates: where the next write can be held, as both views of the page show them: open, shut for the next write, or with one that waits.
+// The state of the write breakpoints, shared by both views. A breakpoint is unset, armed for the
+// next write, or holding a paused write.
 import { gates, type Gate } from '../../events.js';
 import type { Desk } from '../state/app-state.js';
 import type { Drawn } from './timeline/context.js';
@@ -12,13 +13,13 @@ export const gateNames: Readonly<Record<Gate, string>> = {
 
 export interface GateNow {
   readonly gate: Gate;
-  /** The followed write waits here. */
+  /** True if the narrated write is paused here. */
   readonly isHeld: boolean;
   readonly isShut: boolean;
   readonly words: string;
 }
 
-/** None where the viewer may only look. */
+/** Returns no breakpoints if the console is read-only. */
 export function gatesNow({ desk, layout, picture }: Drawn): readonly GateNow[] {
   if (desk.hello.value?.mayControl !== true) return [];
   const { members } = layout;
@@ -29,7 +30,7 @@ export function gatesNow({ desk, layout, picture }: Drawn): readonly GateNow[] {
     .map((gate) => {
       const isHeld = picture.thread?.gate === gate;
       const isArmed = desk.armed.value.has(gate);
-      // Without a leader nothing gets further, whoever has shut it.
+      // Without a leader, no write gets past this point, even if no breakpoint is set.
       const isClosed = gate === 'disk' && nobodyLeads && picture.real > 0;
       const isShut = isHeld || isArmed || isClosed;
       const open = isClosed ? 'nobody leads' : 'hold here';
@@ -38,7 +39,7 @@ export function gatesNow({ desk, layout, picture }: Drawn): readonly GateNow[] {
     });
 }
 
-/** An SVG group that acts as a button. */
+/** Returns the props that make an SVG group behave like a button. */
 export const gateButton = (desk: Desk, { gate, isHeld, isShut }: GateNow) => ({
   class: `gate ${isShut ? 'shut' : ''} ${isHeld ? 'held' : ''}`,
   role: 'button' as const,

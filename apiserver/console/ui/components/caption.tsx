@@ -1,4 +1,5 @@
-// Tell: the sentence, why, and the evidence. A chosen thing, the open registry and a lesson speak in the same place.
+// The caption area: a headline, an explanation and a detail panel. Selections, the key browser and
+// lessons use the same area.
 import { commandOf } from '../captions/kubectl-commands.js';
 import type { Desk } from '../state/app-state.js';
 import { plain, type Evidence, type Line } from '../captions/detail-panel.js';
@@ -79,7 +80,8 @@ export function Tell({ desk }: { readonly desk: Desk }) {
   const hasSheet = words.sheet !== undefined;
   const isLine = desk.isFollowing.value && !desk.chosen.value;
   const isOpen = desk.filter.value !== undefined;
-  // A sheet covers the paper; else there is room for the milliseconds beside the thread.
+  // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
+  // marker.
   const room = isNarrow || hasSheet || isLine ? width - 2 * pad : now - pad - 70;
   const end = hasSheet ? bar : (watchers[0] ?? ruler);
   const style = {
@@ -119,7 +121,9 @@ export function Tell({ desk }: { readonly desk: Desk }) {
   );
 }
 
-/** What the request contains at this moment. Its command stands above the line already. */
+/**
+ * The detail panel of the request flow view. It omits the command, which that view already shows.
+ */
 function BelowLine({ desk, evidence }: { readonly desk: Desk; readonly evidence: Evidence }) {
   const layout = desk.layout.value;
   const { top, width, height } = lineLayout(layout).evidence;
@@ -141,7 +145,7 @@ function BelowLine({ desk, evidence }: { readonly desk: Desk; readonly evidence:
   );
 }
 
-/** `code` between backticks; line breaks stay. */
+/** Renders text between backticks as code and preserves line breaks. */
 function Marked({ text }: { readonly text: string }) {
   return (
     <>
@@ -166,7 +170,7 @@ function Proof({ desk, evidence }: { readonly desk: Desk; readonly evidence: Evi
   );
 }
 
-/** What belongs to the chosen thing. A request can be followed again. */
+/** Actions for the selected item, such as replaying a request. */
 function Next({ desk, words }: { readonly desk: Desk; readonly words: ChosenWords }) {
   const chosen = desk.chosen.value;
   if (chosen === undefined) return null;

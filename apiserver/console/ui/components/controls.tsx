@@ -1,12 +1,12 @@
-// Controls: what the viewer asks of the members: to hold a write, to let it go, to fail and to come back. Refusals are told in the
-// server's words.
+// Sends control commands to the server: pausing and releasing writes, and injecting and healing
+// faults. The server's error messages are displayed unchanged.
 import { signal } from '@preact/signals';
 import type { Gate, Order } from '../../events.js';
 
 export class Controls {
   readonly complaint = signal('');
   readonly armed = signal<ReadonlySet<Gate>>(new Set());
-  /** Whose next write is held: the beginning of its User-Agent. */
+  /** The User-Agent prefix of the client whose next write is paused. */
   readonly client = signal('kubectl');
 
   async give(order: Order): Promise<void> {
@@ -15,11 +15,11 @@ export class Controls {
     const answer = await fetch('orders', sent).catch(() => undefined);
     if (answer?.ok === true) this.complaint.value = '';
     else if (answer === undefined) this.complaint.value = 'The server does not answer.';
-    // The server says it in words for people.
+    // Safe because the server's errors have a human-readable `message`.
     else this.complaint.value = ((await answer.json()) as { message: string }).message;
   }
 
-  /** Holds the next write there; a second time changes one's mind. What is so, the server tells all viewers. */
+  /** Sets or clears a breakpoint. The server then broadcasts the new state to all viewers. */
   toggle(gate: Gate): Promise<void> {
     const isArmed = this.armed.value.has(gate);
     return this.give(
@@ -27,7 +27,7 @@ export class Controls {
     );
   }
 
-  /** The same gates for somebody else's writes. */
+  /** Applies the current breakpoints to another client. */
   async choose(client: string): Promise<void> {
     this.client.value = client;
     for (const gate of this.armed.value) await this.give({ type: 'hold', gate, client });

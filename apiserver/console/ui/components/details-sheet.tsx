@@ -1,4 +1,4 @@
-// Sheet: what is long and wants to be read: a value as YAML, a history, a request with its times. It covers the paper.
+// A panel over the timeline for long content: a YAML value, a key's history or a request's timings.
 import type { Desk } from '../state/app-state.js';
 import type { Line } from '../captions/detail-panel.js';
 import { answerOf, reveal } from '../state/use-key-details.js';

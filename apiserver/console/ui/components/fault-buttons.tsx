@@ -1,15 +1,16 @@
-// What can be done to a member, as buttons beside it; and how long one has heard no leader.
+// The fault injection buttons next to each member, and its election timer.
 import { faults } from '../../events.js';
 import type { Desk } from '../state/app-state.js';
 import type { Drawn } from './timeline/context.js';
 import { lineLayout } from '../view-model/flow-layout.js';
 import type { MemberNow } from '../view-model/members.js';
 
-/** HTML above the picture: a keyboard reaches it. */
+/** Rendered as HTML over the SVG, so that the buttons are reachable by keyboard. */
 export function Faults({ desk, layout, picture }: Drawn) {
   if (desk.hello.value === undefined || layout.isNarrow || desk.chosen.value) return null;
   const line = desk.isFollowing.value ? lineLayout(layout) : undefined;
-  // Between five logs there is no room: a click on a member's name has them, too.
+  // There is no space between more than three logs. Clicking a member's name also shows the
+  // buttons.
   if (line && picture.members.length > 3) return null;
   return (
     <>

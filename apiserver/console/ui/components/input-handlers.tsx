@@ -1,15 +1,20 @@
-// Hands: keyboard, pointer and wheel. Pulling the paper to the right goes back in time.
+// Keyboard, pointer and wheel handlers. Dragging the timeline to the right goes back in time.
 import type { Desk } from '../state/app-state.js';
 import type { Lessons } from '../state/lessons.js';
 import { positionAt } from '../playback/animation.js';
 
-/** Whether the key is meant for what has the focus. The slider takes arrows, no letters. */
+/**
+ * Returns true if the focused input handles this key itself. The slider handles navigation keys but
+ * not letters.
+ */
 const isField = (target: EventTarget | null, key: string): boolean =>
   target instanceof HTMLInputElement && target.type === 'range'
     ? /^(?:Arrow|Page|Home|End)/.test(key)
     : target instanceof HTMLInputElement || target instanceof HTMLSelectElement;
 
-/** Up and down go from key to key; left and right then walk along the changes of the chosen one. */
+/**
+ * Up and Down move between keys. Left and Right then move between the changes of the selected key.
+ */
 function walk(desk: Desk, pressed: string): boolean {
   const rows = desk.picture.value.rows.filter(({ dots }) => dots.length > 0);
   const chosen = desk.chosen.value;
@@ -30,7 +35,10 @@ function walk(desk: Desk, pressed: string): boolean {
   return true;
 }
 
-/** In the open registry up and down go from line to line, also while somebody types; Enter opens one. */
+/**
+ * In the key browser, Up and Down move between rows, even while the filter has focus. Enter opens
+ * the row.
+ */
 function walkRegistry(desk: Desk, pressed: string): boolean {
   const { registry, picture } = desk;
   const rows = picture.value.rows;

@@ -1,5 +1,5 @@
-// The drawer of lessons: the list of all, or one of them, step after step. What a step asks for is typed in a terminal; the server sees it
-// happen, and the next step appears. Read next: apiserver/console/ui/state/lessons.tsx, lesson-step.tsx, ../lessons/ (the texts).
+// The lesson drawer, which shows the list of lessons or the steps of one lesson. The user runs each
+// step's command in a terminal, and the next step appears when the server reports its effect.
 import { useEffect, useRef } from 'preact/hooks';
 import { lessons as all } from '../../lessons/lessons.js';
 import type { Desk } from '../state/app-state.js';
@@ -23,7 +23,7 @@ export function Drawer({ desk, lessons }: Shown) {
   }, [isOpen]);
   if (!isOpen) return null;
   const onKeyDown = (event: KeyboardEvent): void => {
-    // Its buttons and links are not the page's.
+    // Keep key presses in the drawer from triggering the page's shortcuts.
     event.stopPropagation();
     if (event.key === 'Escape' || event.key === 'l') lessons.toggle();
   };

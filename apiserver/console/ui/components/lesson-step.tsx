@@ -1,4 +1,5 @@
-// One step of a lesson: what it is about, the command to copy, or the button that does the same.
+// Renders a lesson step: its explanation, a command to copy, and an optional button with the same
+// effect.
 import { useRef, useState } from 'preact/hooks';
 import type { Step } from '../../lessons/lesson.js';
 import type { Desk } from '../state/app-state.js';
@@ -14,7 +15,8 @@ interface Shown {
 export function Next({ desk, lessons, step }: Shown) {
   const { mayControl = false, canKill = false } = desk.hello.value ?? {};
   const { order, command, before } = step;
-  // These orders are for the `frontdesk learn` of this terminal; another server has the button only.
+  // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
+  // button is offered.
   const isTyped = canKill || !command.startsWith('frontdesk learn');
   return (
     <section aria-live="polite">
@@ -53,7 +55,7 @@ interface Gone {
   readonly isSkipped: boolean;
 }
 
-/** What it teaches is true only when it was done. */
+/** Renders a finished step. Its conclusion is omitted if the step was skipped. */
 export const Past = ({ step, isLast, isSkipped }: Gone) => (
   <section class={isLast && !isSkipped ? 'done last' : 'done'}>
     <pre>
@@ -80,7 +82,8 @@ export function Command({ text }: { readonly text: string }) {
   const [isCopied, setCopied] = useState(false);
   const line = useRef<HTMLPreElement>(null);
   const copy = (): void => {
-    // Chosen first: where a browser forbids the clipboard, the viewer's own keys can copy it.
+    // Select the text first, so that the user can copy it manually if the browser denies clipboard
+    // access.
     if (line.current) getSelection()?.selectAllChildren(line.current);
     navigator.clipboard.writeText(text).then(
       () => {
@@ -101,7 +104,7 @@ export function Command({ text }: { readonly text: string }) {
   );
 }
 
-/** `code` and [links](https://…). */
+/** Renders Markdown `code` and [links](https://…). */
 export const Marked = ({ text }: { readonly text: string }) => (
   <>
     {text.split(/(`[^`]+`|\[[^\]]+\]\([^)]+\))/).map((part, n) => {

@@ -1,4 +1,5 @@
-// Holding: what the viewer can do about a write that waits, or is to wait: let it go, or choose whose it is.
+// Controls for breakpoints: releasing a paused write, and choosing the client whose next write is
+// paused.
 import { programOf } from '../captions/client-kinds.js';
 import type { Desk } from '../state/app-state.js';
 import { gateNames } from './breakpoints.js';
@@ -7,7 +8,7 @@ import { gateAt } from '../view-model/request-position.js';
 export function Holding({ desk }: { readonly desk: Desk }) {
   const { thread } = desk.picture.value;
   const mayControl = desk.hello.value?.mayControl === true;
-  // A moment of the past may show a write that has long been let go.
+  // When playback is in the past, it may show a write that has since been released.
   const isOpen = thread && gateAt(desk.director.memory, thread.request, Infinity) !== undefined;
   const gate = isOpen === true ? thread.gate : undefined;
   if (!mayControl || desk.chosen.value || desk.filter.value !== undefined) return null;
@@ -31,7 +32,7 @@ export function Holding({ desk }: { readonly desk: Desk }) {
 
 const clientsMax = 12;
 
-/** Those who have written lately. */
+/** Offers the clients that have sent requests recently. */
 function Clients({ desk }: { readonly desk: Desk }) {
   const { client } = desk.controls;
   const seen = [...desk.director.memory.requests.values()]

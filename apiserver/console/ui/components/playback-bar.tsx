@@ -1,4 +1,5 @@
-// The bar: play, step, time with its chapters, speed, and how the page looks.
+// The playback bar: play and step buttons, the time slider with its chapters, the speed, and
+// display options.
 import type { Desk } from '../state/app-state.js';
 import type { Lessons } from '../state/lessons.js';
 import { chapters } from '../playback/chapters.js';

@@ -1,4 +1,4 @@
-// Shortens what is too long for its place, by the real width of its letters.
+// Truncates text to a width, using measured glyph widths.
 const context = document.createElement('canvas').getContext('2d');
 const widths = new Map<string, number>();
 const widthsMax = 5000;
@@ -18,7 +18,10 @@ function measured(text: string, font: string): number {
 const family = (): string => getComputedStyle(document.body).fontFamily;
 let sans = '';
 
-/** The end goes. `size`: of the sans font; a mono one is a little wider. */
+/**
+ * Truncates the end with an ellipsis. `size` is for the sans-serif font; monospace text is slightly
+ * wider.
+ */
 export function fitted(text: string, width: number, size: number, weight = 400): string {
   sans ||= family();
   const font = `${weight} ${size}px ${sans}`;
@@ -28,16 +31,17 @@ export function fitted(text: string, width: number, size: number, weight = 400):
   return `${text.slice(0, length)}…`;
 }
 
-/** A key's folders and its own name: the folders are shortened first, from their beginning. */
+/** Fits a key as a prefix and a name. The prefix is shortened first. */
 export function fittedKey(key: string, width: number, size: number): readonly [string, string] {
   sans ||= family();
-  // A folder's own name ends with a slash.
+  // The name of a key prefix includes its trailing slash.
   const at = key.lastIndexOf('/', key.length - 2) + 1;
   const [folders, name] = [key.slice(0, at), fitted(key.slice(at), width, size, 600)];
   const room = width - measured(name, `600 ${size}px ${sans}`);
   const font = `400 ${size}px ${sans}`;
   if (measured(folders, font) <= room) return [folders, name];
-  // `deployments/default/` -> `deployments/…/`: the kind says more than the place.
+  // Shorten `deployments/default/` to `deployments/…/`, because the resource matters more than the
+  // namespace.
   const [kind = ''] = folders.split('/');
   for (const shorter of [`${kind}/…/`, `${kind.slice(0, 6)}…/`, '…/']) {
     if (measured(shorter, font) <= room) return [shorter, name];
@@ -45,7 +49,7 @@ export function fittedKey(key: string, width: number, size: number): readonly [s
   return ['', name];
 }
 
-/** Of a name that was fitted into `max`. */
+/** Returns the width of a name that was truncated to `max`. */
 export function widthOf(name: string, max: number, size: number): number {
   sans ||= family();
   return Math.min(max, measured(name, `600 ${size}px ${sans}`));

@@ -1,4 +1,5 @@
-// How things move: everything is a function of shown time, so that pause, step, scrub and a link show the same.
+// Animation helpers. All motion is a function of playback time, so pausing, stepping, scrubbing and
+// permalinks render identically.
 import type { Programme } from './schedule.js';
 import { lastUpTo } from '../state/monotonic-series.js';
 
@@ -7,13 +8,16 @@ export const clamp = (value: number, low = 0, high = 1): number =>
 export const mix = (a: number, b: number, share: number): number => a + (b - a) * share;
 const ease = (share: number): number =>
   share < 0.5 ? 4 * share ** 3 : 1 - (-2 * share + 2) ** 3 / 2;
-/** 0 before `from`, 1 after `to`. */
+/** Returns eased progress, which is 0 before `from` and 1 after `to`. */
 export const during = (now: number, from: number, to: number): number =>
   ease(clamp((now - from) / (to - from)));
 
 const turnSeconds = 0.8;
 
-/** Which column stands at `now`; with fractions while the paper moves. Before the first moment a column is a second. */
+/**
+ * Returns the column position at `now`, which is fractional while the timeline scrolls. Before the
+ * first event, one column takes one second.
+ */
 export function positionAt({ shifts, start }: Programme, shown: number): number {
   const last = lastUpTo(shifts, shown, ({ from }) => from);
   const opening = shifts[0]?.place ?? 0;
@@ -30,7 +34,7 @@ export function positionAt({ shifts, start }: Programme, shown: number): number 
   return position + (shifts[index]?.place ?? opening);
 }
 
-/** When this column came to stand at `now`: going back is pulling the paper. */
+/** The inverse of `positionAt`: returns the playback time at which a column reaches `now`. */
 export function shownOf(programme: Programme, place: number): number {
   const { shifts, start, end } = programme;
   const opening = shifts[0]?.place ?? 0;
@@ -47,7 +51,10 @@ export function shownOf(programme: Programme, place: number): number {
 const windowSeconds = 3;
 const calmColumnsPerSecond = 2.5;
 
-/** How many columns share the room of one: more than one when they come faster than an eye can follow. */
+/**
+ * Returns how many columns share the width of one. It exceeds 1 when columns arrive too fast to
+ * follow.
+ */
 export function densityAt(programme: Programme, shown: number): number {
   const moved = positionAt(programme, shown) - positionAt(programme, shown - windowSeconds);
   return shown < programme.start ? 1 : Math.max(1, moved / windowSeconds / calmColumnsPerSecond);

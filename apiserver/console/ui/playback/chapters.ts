@@ -1,4 +1,4 @@
-// Chapters: the moments that somebody may want to find again, as words under the time. The newest that have room.
+// Picks the notable events that are labeled under the time slider, preferring the newest that fit.
 import { isPerson } from '../captions/client-kinds.js';
 import type { Memory } from '../state/event-store.js';
 import { nameOf } from '../captions/format.js';
@@ -12,7 +12,7 @@ export interface Chapter {
 interface Room {
   readonly first: number;
   readonly end: number;
-  /** Of the whole time. */
+  /** The width of the whole slider. */
   readonly width: number;
 }
 
@@ -40,7 +40,7 @@ function titleOf({ scene, request: id, member, at }: Beat, memory: Memory): stri
   }
 }
 
-/** What happened to members comes first, then people's commands; of each the newest. */
+/** Member events take priority over users' commands. */
 const isRare = ({ scene }: Beat): boolean => scene === 'fault' || scene === 'returns';
 
 export function chapters({ beats }: Programme, memory: Memory, room: Room): readonly Chapter[] {

@@ -1,13 +1,19 @@
-// Stage: where the director stands in time. Real time passes as it did; a rest lets shown time run on while real time (nearly) stands,
-// and idle time is cut short. It also knows how far the showing is behind, so that less is told when more happens.
+// The scheduler's current position in real time and playback time. A dwell advances playback time
+// while real time nearly stops, and idle periods are shortened. The cursor also tracks the playback
+// backlog, so that narration can drop detail under load.
 import type { Time } from '../../events.js';
 import { Programme, type Beat } from './schedule.js';
 
-/** Nothing happened for hours: the page shows one second of it. */
+/** An idle period takes at most this many seconds of playback. */
 const idleMax = 1;
-/** Moments closer than this need no knot of their own: time between knots runs evenly. */
+/**
+ * Events closer than this need no knot of their own, because time is interpolated between knots.
+ */
 const knotEveryMs = 50;
-/** Two moments of one microsecond are shown one after the other, too. Times have a precision of 0.25 µs. */
+/**
+ * The minimum real time between knots, so that simultaneous events still play in sequence.
+ * Timestamps have a precision of 0.25 µs.
+ */
 const apartMs = 0.01;
 
 export class Stage {
@@ -15,7 +21,7 @@ export class Stage {
   #real: Time = 0;
   #shown = 0;
   #rest = 0;
-  /** Seconds of showing that a viewer has still before him, if he has followed all the time. */
+  /** The seconds of playback that remain for a viewer who has watched continuously. */
   #behind = 0;
   #heardAt: Time = 0;
 
@@ -23,7 +29,7 @@ export class Stage {
     return this.#behind;
   }
 
-  /** The shown time of the moment that is being laid out. */
+  /** The playback time of the event that is being scheduled. */
   get shown(): number {
     return this.#shownAt(this.#heardAt);
   }
@@ -40,7 +46,7 @@ export class Stage {
     if (this.#rest > 0 || at - this.#real >= knotEveryMs) this.#knotHere();
   }
 
-  /** The next moment is not shown before these seconds are over. */
+  /** Delays the next event by at least this many seconds of playback. */
   rest(seconds: number): void {
     if (seconds <= 0) return;
     this.#knotHere();
@@ -52,23 +58,23 @@ export class Stage {
     this.programme.beats.push({ ...beat, from: this.shown, at: this.#heardAt });
   }
 
-  /** This key has a line of its own from now on. */
+  /** Gives the key its own row from now on. */
   touch(key: string): void {
     const { rows } = this.programme;
     rows.push({ from: this.shown, keys: withKey(rows.at(-1)?.keys ?? [], key) });
   }
 
-  /** The paper moves until this column stands at `now`. */
+  /** Scrolls the timeline until this column is at `now`. */
   shiftTo(place: number): void {
     const { shifts } = this.programme;
     const last = shifts.at(-1);
     if (last?.place === place) return;
-    // Hundreds a second are one movement.
+    // Merge scrolls that follow each other closely into one movement.
     if (last && this.shown - last.from < knotEveryMs / 1000 && shifts.length > 1) shifts.pop();
     shifts.push({ from: this.shown, place });
   }
 
-  /** Nothing is known of what comes: until now time has passed, at least. */
+  /** Extends the schedule to `now`, even though no event has arrived. */
   extendTo(now: Time): void {
     if (this.#real > 0) this.programme.extend(Math.max(now, this.#heardAt), this.#shownAt(now));
   }
@@ -90,7 +96,7 @@ export class Stage {
   }
 }
 
-/** Keys with a line of their own; the one that was touched longest ago makes room. */
+/** The maximum number of keys with their own row. The least recently written key is evicted. */
 const rowsMax = 4;
 
 const withKey = (keys: readonly string[], key: string): readonly string[] => [

@@ -1,15 +1,21 @@
-// Manner: how much is told of a request, and how long each step rests: the first write in full, later ones shorter, programs in brief.
-// When the showing is behind, less is told of each.
+// Chooses how much of a request to narrate and how long to dwell on each step. The first write is
+// shown in full, later writes more quickly, and controllers' writes briefly. Detail drops when
+// playback falls behind.
 import type { Gate, Time } from '../../events.js';
 import { isChatter, isPerson, isWrite } from '../captions/client-kinds.js';
 import type { Memory } from '../state/event-store.js';
 import type { Scene, Thread } from './schedule.js';
 import type { Request } from '../state/records.js';
 
-/** `hurried`: of a person's write its beginning and its end; `brief`: of a program's its beginning. */
+/**
+ * `hurried` shows only the start and end of a user's write, and `brief` only the start of a write.
+ */
 export type Manner = 'first' | 'later' | 'hurried' | 'brief' | 'read';
 
-/** Seconds of rest: when it is told for the first time, and later. Where the second is short, the sentence before stays. */
+/**
+ * Dwell times in seconds, for the first write and for later ones. If a dwell is too short to read,
+ * the previous caption stays.
+ */
 const rests: Partial<Record<Scene, readonly [number, number]>> = {
   'asks for': [2.4, 1.6],
   may: [1.9, 0.45],
@@ -23,30 +29,36 @@ const rests: Partial<Record<Scene, readonly [number, number]>> = {
   answered: [2.4, 1.6],
 };
 const readableFrom = 1;
-/** For each disk. */
+/** Returns the dwell time for each member's disk write. */
 export const savedRestOf = (manner?: Manner): number =>
   manner === 'brief' || manner === 'hurried' ? 0.12 : 0.35;
-/** Of the later rests, for programs, and when the viewer is behind. */
+/** The fraction of the dwell time that is used at the `brief` level. */
 const briefShare = 0.4;
 const behindMax = { whole: 12, program: 16, brief: 25 };
-/** A tool that reads and then writes within this time has read in order to write. */
+/**
+ * A read that the same client follows with another request within this time is part of the same
+ * command.
+ */
 export const sameCommandMs = 110;
 
 export interface Followed {
   readonly thread: Thread;
   readonly request: Request;
   readonly manner: Manner;
-  /** Later entries are committed and applied, too: of each step only the first is its own. */
+  /**
+   * The steps that have been narrated. Later entries cause the same steps, so only the first of
+   * each belongs to this request.
+   */
   readonly done: Set<string>;
 }
 
-/** Of these manners only some scenes have a sentence. */
+/** The only scenes that get a caption at these detail levels. */
 const told: Partial<Record<Manner, readonly Scene[]>> = {
   hurried: ['asks for', 'answered'],
   brief: ['asks for'],
 };
 
-/** Nothing was filled in. */
+/** The dwell for the admission step if no fields were changed. */
 export const emptyRest = { seconds: 0.5, isReadable: false };
 
 export function restOf(
@@ -62,16 +74,16 @@ export function restOf(
 
 export interface Circumstances {
   readonly memory: Memory;
-  /** Seconds that are still to be shown. */
+  /** The seconds of playback that are scheduled but not yet shown. */
   readonly behind: number;
-  /** Keys with a line of their own. */
+  /** The keys that have their own row. */
   readonly rows: readonly string[];
   readonly isBusy: boolean;
-  /** No write has been told yet. */
+  /** True if no write has been narrated yet. */
   readonly isFirst: boolean;
 }
 
-/** Undefined: it is not followed. */
+/** Returns undefined if the request should not be narrated. */
 export function mannerFor(request: Request, now: Circumstances): Manner | undefined {
   const { behind, isBusy, rows, isFirst } = now;
   if (behind > behindMax.brief || isChatter(request) || request.plural === '') return undefined;
@@ -97,7 +109,7 @@ function isWorthReading(request: Request, { memory, behind }: Circumstances): bo
 
 const sameMomentMs = 40;
 
-/** The step before a gate and the stop at it are one moment. */
+/** Returns true if the request was paused at this breakpoint at about the time `now`. */
 export function isStoppedAt(request: Request | undefined, gate: Gate, now: Time): boolean {
   const hold = request?.holds.at(-1);
   return hold?.gate === gate && Math.abs(hold.from - now) < sameMomentMs;

@@ -1,4 +1,4 @@
-// Watchman: tells what happens to members: a fault, the silence after it, the vote, the new leader, the return.
+// Narrates member events: a fault, missed heartbeats, an election, a new leader and recovery.
 import type { Fact, Time } from '../../events.js';
 import type { Memory } from '../state/event-store.js';
 import { lateShare } from '../view-model/members.js';
@@ -6,12 +6,12 @@ import type { Scene } from './schedule.js';
 import type { Pulse } from '../state/records.js';
 import type { Stage } from './cursor.js';
 
-/** A heartbeat may be late, on a busy machine by much; nobody needs to hear of it. */
+/** Shorter heartbeat delays are normal on a busy machine and are not narrated. */
 const silentMs = 250;
-/** A second of silence is told in some: the bars of the election timers can be followed. */
+/** Slows playback during missed heartbeats, so that the election timers can be followed. */
 const silenceStretch = 3;
 const silenceMax = 4;
-/** Behind by fewer entries nobody has fallen. */
+/** The minimum lag, in entries, for narrating that a member catches up. */
 const lostEntries = 1;
 
 export class Watchman {
@@ -21,7 +21,7 @@ export class Watchman {
   #isSilent = false;
   #silentUntil: Time = 0;
   #silenceShown = 0;
-  /** Members that are back, and the last entry that they have missed. */
+  /** Maps each recovering member to the last index that it missed. */
   readonly #returning = new Map<string, number>();
 
   constructor(memory: Memory, stage: Stage) {
@@ -29,7 +29,7 @@ export class Watchman {
     this.#stage = stage;
   }
 
-  /** Most pulses say that all is as it was. */
+  /** Returns true if a status event is worth narrating. Most are not. */
   isNews({ role, term, heardMs, patienceMs, leader }: Pulse): boolean {
     if (role !== 'follows') return role === 'asks' || term > this.#term;
     const isLeaderWell = this.#stateOf(leader) === 'runs';
@@ -89,7 +89,7 @@ export class Watchman {
     const missed = this.#returning.get(fact.by);
     if (missed === undefined || fact.index < missed) return;
     this.#returning.delete(fact.by);
-    // It had caught up before, unnoticed: this entry is a new one.
+    // The member had already caught up unobserved, and this is a newer entry.
     if (fact.index > missed) return;
     this.#tell('caught up', fact.by, 2.6);
   }

@@ -1,4 +1,5 @@
-// Showing: which moment is shown, and how that goes on: by itself, in steps, live. Who wants no motion sees each sentence's end at once.
+// The playback position and mode: playing, stepping or live. With `prefers-reduced-motion`,
+// playback jumps to the end of each caption.
 import { signal } from '@preact/signals';
 import type { Memory } from '../state/event-store.js';
 import { advanced, paces, stepBack, stepOn, type Pace } from './player.js';
@@ -11,13 +12,13 @@ export class Showing {
   readonly isPlaying = signal(true);
   readonly isLive = signal(true);
   readonly pace = signal<Pace>(paces[0] ?? { label: '1×', of: 'story', factor: 1 });
-  /** Runs evenly, also where what is shown jumps. */
+  /** The underlying position, which advances smoothly even when the displayed position jumps. */
   #at = 0;
   #stopAt = Infinity;
-  /** It stands only while something is looked at. */
+  /** True if playback is paused only while a selection is open. */
   #goesOn = false;
 
-  /** Whether it has come to the end of what is known. */
+  /** Advances playback and returns true if it has reached the end of the schedule. */
   run(programme: Programme, seconds: number): boolean {
     const way = { pace: this.pace.value, isLive: this.isLive.value };
     const next = advanced(programme, this.#at, seconds, way);
@@ -39,14 +40,14 @@ export class Showing {
     this.isPlaying.value = isPlaying;
   }
 
-  /** What is looked at stands still. */
+  /** Pauses playback while the viewer inspects a selection. */
   stand(): void {
     const goesOn = this.#goesOn || (this.isPlaying.value && this.#stopAt === Infinity);
     this.play(false);
     this.#goesOn = goesOn;
   }
 
-  /** Unless the viewer has gone to another moment meanwhile: the next command is to be seen. */
+  /** Resumes after `suspend`, unless the viewer has moved to another time since. */
   goOn(): void {
     if (this.#goesOn) this.play(true);
   }

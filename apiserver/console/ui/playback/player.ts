@@ -1,11 +1,11 @@
-// Player: how shown time runs. As told, each sentence can be read; of real time, milliseconds are stretched evenly; live, it hurries
-// when it has fallen behind.
+// Advances playback time. Narrated speeds leave time to read each caption, and real-time speeds
+// scale real time uniformly. Live playback speeds up when it falls behind.
 import type { Programme } from './schedule.js';
 import { lastUpTo } from '../state/monotonic-series.js';
 
 export interface Pace {
   readonly label: string;
-  /** `story`: so many seconds of the showing in a second; `real`: so much of real time. */
+  /** Whether `factor` scales playback time (`story`) or real time (`real`). */
   readonly of: 'story' | 'real';
   readonly factor: number;
 }
@@ -20,7 +20,10 @@ export const paces: readonly Pace[] = [
   { label: '1/1000', of: 'real', factor: 1 / 1000 },
 ];
 
-/** Live may be this far behind without a hurry: one request's telling. */
+/**
+ * Live playback may lag by this many seconds, the length of one narrated request, before it speeds
+ * up.
+ */
 const behindMax = 14;
 const catchUpSeconds = 4;
 
@@ -38,10 +41,12 @@ export function advanced(
   return Math.min(programme.end, Math.max(shown, programme.shownAt(real)));
 }
 
-/** The last moment of a sentence: all that it tells has happened. */
+/**
+ * Steps stop this long before the next caption, when everything in the current one has happened.
+ */
 const beforeNext = 0.05;
 
-/** Where one step on ends: the end of this sentence, or of the next if this one is over. */
+/** Returns the end of the current caption, or of the next one if playback is already there. */
 export function stepOn({ beats, end }: Programme, shown: number): number {
   const index = lastUpTo(beats, shown, ({ from }) => from);
   const endOf = (beat: number): number => Math.max(0, (beats[beat + 1]?.from ?? end) - beforeNext);
@@ -49,7 +54,7 @@ export function stepOn({ beats, end }: Programme, shown: number): number {
   return here - shown > beforeNext ? here : endOf(Math.min(index + 1, beats.length - 1));
 }
 
-/** The end of the sentence before; before the first, one column back. */
+/** Returns the end of the previous caption. Before the first caption, it steps back one column. */
 export function stepBack({ beats, start }: Programme, shown: number): number {
   const index = lastUpTo(beats, shown, ({ from }) => from);
   const from = beats[index]?.from;

@@ -1,5 +1,5 @@
-// Following: one request at a time is followed on its way, station by station; each station rests until its sentence can be read.
-// When more happens than can be told, less is told of each; what is not followed is a small grey column (scheduler.ts).
+// Narrates one request at a time, stage by stage, and dwells on each stage long enough to read its
+// caption. Under load, it shows less detail. Other requests appear only as gray timeline columns.
 import { stations, type Fact } from '../../events.js';
 import { isPerson, isWrite } from '../captions/client-kinds.js';
 import type { Memory } from '../state/event-store.js';
@@ -18,7 +18,10 @@ import { nextPlace, type Place, type Scene, type Thread } from './schedule.js';
 import type { Request } from '../state/records.js';
 import type { Stage } from './cursor.js';
 
-/** What comes after the answer still belongs to it: watchers, the last disk. */
+/**
+ * Events within this time after the response, such as watch deliveries and the last disk write,
+ * still belong to the request.
+ */
 const afterAnswerMs = 40;
 
 export class Following {
@@ -33,12 +36,15 @@ export class Following {
     this.#stage = stage;
   }
 
-  /** The column that is being made; it stays at `now` until its answer is told. */
+  /** The column of the narrated request. It stays at `now` until the response is shown. */
   get place(): number | undefined {
     return this.#now?.request.place;
   }
 
-  /** Before each moment: whether the one before is over. */
+  /**
+   * Must be called before each event. Ends the narration and returns true if the current request is
+   * over.
+   */
   passBy(at: number): boolean {
     if (this.#now === undefined || at <= this.#closesAt) return false;
     this.#close();
@@ -48,7 +54,7 @@ export class Following {
   begin(id: string, isBusy: boolean): void {
     const request = this.#memory.requests.get(id);
     const isOwnWrite = request !== undefined && isPerson(request) && isWrite(request);
-    // `kubectl scale` reads, and writes at once: the write is what matters.
+    // `kubectl scale` reads and then immediately writes, and the write is the interesting part.
     if (isOwnWrite && this.#now?.manner === 'read') this.#close();
     if (request === undefined || this.#now !== undefined) return;
     const manner = mannerFor(request, {
@@ -60,7 +66,7 @@ export class Following {
     });
     if (manner === undefined) return;
     this.#follow(request, manner);
-    // A watch stays open; its beginning is told as any other reading is.
+    // A watch stays open, so only its start is narrated, like any other read.
     if (request.verb === 'watch') this.#closesAt = this.#stage.now + afterAnswerMs;
     if (manner === 'first') this.#hasToldWrite = true;
     this.#tell(manner === 'read' ? 'read' : 'asks for');
@@ -74,7 +80,7 @@ export class Following {
     this.#now = { thread, request, manner, done: new Set() };
   }
 
-  /** Whoever holds a write wants to see that one, whatever was followed until now. */
+  /** Switches to a paused write, which takes priority over the current request. */
   #followHeld(request: Request): void {
     this.#close();
     this.#follow(request, 'later');
@@ -83,7 +89,7 @@ export class Following {
 
   hear(fact: Extract<Fact, { id: string }>): void {
     if (fact.id !== this.#now?.thread.request) {
-      // What somebody writes gets a line, also when there is no time to tell of it.
+      // A key that a user writes gets its own row, even if the request is not narrated.
       const request = this.#memory.requests.get(fact.id);
       if (fact.type === 'asks' && request && isPerson(request)) this.#stage.touch(fact.key);
       if (fact.type !== 'held' || request === undefined) return;
@@ -113,7 +119,7 @@ export class Following {
         this.#asks(fact.key);
         return;
       case 'held':
-        // It goes on into the leader's log, and waits there.
+        // For this breakpoint, the write continues into the leader's log and waits there.
         if (fact.gate === 'followers') return;
         this.#go(`gate:${fact.gate}`);
         this.#stage.beat({ scene: 'held', request: fact.id });
@@ -134,7 +140,7 @@ export class Following {
         this.#answered(fact);
         return;
       case 'ended':
-        // Without an answer: its client has gone.
+        // The request ended without a response, because the client disconnected.
         if (this.#closesAt === Infinity) this.#stop('left');
         return;
       default:
@@ -143,7 +149,7 @@ export class Following {
 
   #asks(key: string): void {
     this.#stage.touch(key);
-    // What it will ask is known before the gate; it asks when it is let go.
+    // The transaction is known before the breakpoint, but is only submitted after the release.
     if (isStoppedAt(this.#now?.request, 'transaction', this.#stage.now)) return;
     this.#go('key');
     this.#stage.rest(this.#now?.manner === 'first' ? 1.5 : 0.7);
@@ -160,7 +166,7 @@ export class Following {
     this.#stage.rest(2.4);
   }
 
-  /** Its entry is in a first log. */
+  /** Called when the request's entry first appears in a log. */
   written(): void {
     const last = this.#now?.thread.path.at(-1)?.place;
     if (last === 'log') return;
@@ -212,7 +218,7 @@ export class Following {
     } else {
       const { shown } = this.#stage;
       const isRead = manner === 'read';
-      // A conflict is found by looking at the key; every other refusal where the request stands.
+      // A conflict is shown at the key. Any other rejection is shown at the current stage.
       if (code === 409) this.#go('key');
       thread.refusedFrom = shown + (isRead ? 0 : 0.8);
       thread.path.push({ from: shown + (isRead ? 1 : 3), place: 'client' });
@@ -222,7 +228,7 @@ export class Following {
     this.#closesAt = at + afterAnswerMs;
   }
 
-  /** Its member is gone, and its connection with it. */
+  /** Ends the narration if the request's member has died, which also closed the connection. */
   lose(member: string): void {
     if (this.#now?.request.member === member && this.#closesAt === Infinity) this.#stop('lost');
   }

@@ -1,9 +1,9 @@
-// Programme: what is shown when, as the director has laid it out. Real time (ms since the epoch) and shown time (seconds since the
-// page's first moment) are two readings of one clock: this file turns one into the other. Read next: scheduler.ts.
+// The playback schedule that PlaybackScheduler builds. It converts between real time (Unix
+// milliseconds) and playback time (seconds since the first event, called `shown`).
 import type { Station, Time } from '../../events.js';
 import { lastUpTo } from '../state/monotonic-series.js';
 
-/** Where the bead of a request can be, from top to bottom. */
+/** The locations of a request's marker, from top to bottom. */
 export type Place =
   | 'client'
   | 'permission'
@@ -16,14 +16,14 @@ export type Place =
   | 'gate:disk'
   | 'log';
 
-/** A request that is followed by the eye. */
+/** The animation path of a narrated request. */
 export interface Thread {
   readonly request: string;
   readonly from: number;
-  /** When its thread has become history; Infinity: it is on its way. */
+  /** The playback time at which the narration ends, or Infinity while it is in progress. */
   until: number;
   readonly path: { readonly from: number; readonly place: Place }[];
-  /** When it was refused, and by which answer. */
+  /** The playback time from which the request is drawn as rejected. */
   refusedFrom?: number;
 }
 
@@ -54,14 +54,14 @@ export type Scene =
   | 'caught up'
   | 'busy';
 
-/** Where a request goes from a station, and what is told there. */
+/** The next location after each stage, and the scene that is narrated there. */
 export const nextPlace: Partial<Record<Station, readonly [Place, Scene]>> = {
   permission: ['admission', 'filled'],
   admission: ['rules', 'rules'],
   rules: ['transaction', 'compare'],
 };
 
-/** One sentence's time. */
+/** The start of one caption. */
 export interface Beat {
   readonly from: number;
   readonly scene: Scene;
@@ -72,7 +72,7 @@ export interface Beat {
 
 interface Shift {
   readonly from: number;
-  /** The place that stands at `now`. */
+  /** The column position that scrolls to `now`. */
   readonly place: number;
 }
 
@@ -83,7 +83,7 @@ interface Rows {
 
 const fromOf = ({ from }: { readonly from: number }): number => from;
 
-/** The last that has begun at this time. */
+/** Returns the last item that has started at this playback time. */
 export const currentOf = <T extends { readonly from: number }>(
   items: readonly T[],
   shown: number,
@@ -93,10 +93,10 @@ export class Programme {
   readonly beats: Beat[] = [];
   readonly threads: Thread[] = [];
   readonly shifts: Shift[] = [];
-  /** The keys that have a line of their own. */
+  /** The keys that have their own row, over time. */
   readonly rows: Rows[] = [{ from: 0, keys: [] }];
   readonly #knots: { readonly real: Time; readonly shown: number }[] = [];
-  /** The open end: what is real now, and how far it may be shown. */
+  /** The open end of the schedule: the current real time and the furthest playback time. */
   #end = { real: 0, shown: 0 };
 
   get end(): number {
@@ -107,7 +107,9 @@ export class Programme {
     return this.#knots[0]?.shown ?? 0;
   }
 
-  /** Both never fall. */
+  /**
+   * Adds a point to the mapping between real time and playback time. Neither value may decrease.
+   */
   knot(real: Time, shown: number): void {
     this.#knots.push({ real, shown });
     this.extend(real, shown);

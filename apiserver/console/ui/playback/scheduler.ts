@@ -1,5 +1,5 @@
-// Director: lays real events out on a showing time. Facts of all members are put in their order first; what is laid out stays as it
-// is, so that a moment can be found again. Read next: request-narrator.ts (one request), member-narrator.ts (members).
+// Maps events from real time onto playback time. It first sorts the events of all members.
+// Scheduled events never move, so a playback position always shows the same state.
 import type { Fact, Time } from '../../events.js';
 import { Following } from './request-narrator.js';
 import type { Memory } from '../state/event-store.js';
@@ -8,9 +8,12 @@ import { Stage } from './cursor.js';
 import { lastUpTo } from '../state/monotonic-series.js';
 import { Watchman } from './member-narrator.js';
 
-/** Members tell in batches; what is older than this is in order. It also lets the director see a command's next request. */
+/**
+ * Members send events in batches, so only events older than this are known to be in order. The
+ * delay also reveals a command's next request.
+ */
 export const lookAheadMs = 120;
-/** After `rate` said that more happens than can be followed. */
+/** How long playback stays in busy mode after a `rate` event. */
 const busyMs = 2500;
 const quietRest = 0.7;
 
@@ -21,7 +24,7 @@ export class Director {
   readonly #watchman: Watchman;
   #waiting: Fact[] = [];
   #busyUntil: Time = 0;
-  /** The column after the last one that counts. */
+  /** The position after the last applied column. */
   #next: number | undefined;
 
   constructor(memory: Memory) {
@@ -43,12 +46,12 @@ export class Director {
     }
   }
 
-  /** Something is known that is too new to be laid out. */
+  /** True if some events are still too recent to schedule. */
   get isWaiting(): boolean {
     return this.#waiting.length > 0;
   }
 
-  /** Lays out what is old enough. `now`: in the members' time. */
+  /** Schedules the events that are old enough. `now` is in the members' clock. */
   settle(now: Time): void {
     const count = lastUpTo(this.#waiting, now - lookAheadMs, ({ at }) => at) + 1;
     const ready = this.#waiting.slice(0, count);
@@ -122,7 +125,10 @@ export class Director {
 
   readonly #firsts = new Map<string, number>();
 
-  /** Each member tells the same of its own log; the first to tell it is shown. Disks are shown one by one. */
+  /**
+   * Every member reports the same log progress, and only the first report is shown. Persistence is
+   * shown for each member.
+   */
   #isFirst(fact: Extract<Fact, { index: number }>): boolean {
     const of = fact.type === 'saved' ? `saved ${fact.by}` : fact.type;
     if (fact.index <= (this.#firsts.get(of) ?? 0)) return false;
@@ -130,7 +136,10 @@ export class Director {
     return true;
   }
 
-  /** The column is history, or becomes it as soon as its request has its answer. */
+  /**
+   * Advances the timeline past an applied column. If a narrated write is in progress, this is
+   * deferred until its response.
+   */
   #counts(place: number | undefined): void {
     if (place === undefined || (this.#next !== undefined && place < this.#next)) return;
     this.#next = place + 1;

@@ -1,19 +1,20 @@
-// What the console's server answers besides facts. Errors are `{message}`, in words for people.
+// The console server's response types, apart from events. Errors are `{message}`, with a
+// human-readable message.
 import type { FieldChange, Gate } from '../../events.js';
 import type { ListedKey } from './records.js';
 
-/** The first event of each connection: everything begins anew with it. */
+/** The first message of every event stream. It resets the UI's state. */
 export interface Hello {
   readonly members: readonly string[];
-  /** Hold, release, compact, mend, and all faults but killing. */
+  /** True if control commands are allowed. Killing and pausing a member also require `canKill`. */
   readonly mayControl: boolean;
   readonly canKill: boolean;
   readonly root: string;
   readonly oldestRevision: number;
   readonly revision: number;
-  /** Where the next write is to be held. */
+  /** The armed breakpoints. */
   readonly armed?: readonly Gate[];
-  /** In the members' time. */
+  /** The current time in the members' clock. */
   readonly now?: number;
   readonly kubeconfig?: string;
   readonly keepsBytes?: number;
@@ -22,11 +23,11 @@ export interface Hello {
 export interface ListedKeys {
   readonly revision: number;
   readonly count: number;
-  /** In pages, as they were read. */
+  /** The keys, in the pages in which they were read. */
   readonly keys: readonly (readonly ListedKey[])[];
 }
 
-/** Objects as `kubectl get` shows them. */
+/** Objects as `kubectl get` prints them. */
 export interface TableAnswer {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
@@ -36,7 +37,7 @@ export interface TableAnswer {
 export interface KeyAnswer {
   readonly key: string;
   readonly revision: number;
-  /** YAML. */
+  /** The value as YAML. */
   readonly value?: string;
   readonly isHidden?: true;
   readonly bytes: number;

@@ -1,4 +1,4 @@
-// Desk: what the page knows and what the viewer has chosen, as signals. It listens to the server's facts and lets shown time run.
+// The UI's state as signals: the received events, the playback position and the viewer's selection.
 import { computed, signal, type Signal } from '@preact/signals';
 import type { Fact, Gate, Order } from '../../events.js';
 import type { Chosen } from './selection.js';
@@ -17,7 +17,7 @@ import type { Thread } from '../playback/schedule.js';
 import type { Lesson } from '../captions/types.js';
 import type { Hello, ListedKeys } from './api-types.js';
 
-/** A tab that slept does not run through what it has missed. */
+/** Caps the time step, so that a tab that was in the background does not jump ahead. */
 const frameMax = 0.1;
 
 export class Desk {
@@ -33,7 +33,10 @@ export class Desk {
   readonly isLive = this.#showing.isLive;
   readonly pace = this.#showing.pace;
   readonly chosen = signal<Chosen | undefined>(undefined);
-  /** One request is drawn from left to right, instead of all as columns. */
+  /**
+   * True for the request flow view, which shows one request from left to right, and false for the
+   * timeline.
+   */
   readonly isFollowing = signal(false);
   readonly registry = new OpenRegistry();
   readonly filter = this.registry.filter;
@@ -41,19 +44,19 @@ export class Desk {
   readonly isDark = signal(false);
   readonly lesson: Signal<Lesson | undefined> = signal(undefined);
   readonly window = signal({ width: innerWidth, height: innerHeight });
-  /** Grows with what is known. */
+  /** Incremented to trigger a render when new data arrives. */
   readonly #known = signal(0);
-  /** Something was heard that is not drawn yet. */
+  /** True if events have arrived that are not rendered yet. */
   #isNew = false;
-  /** The line was opened for this request. */
+  /** The paused request for which the request flow view was opened. */
   #held: string | undefined;
   #before = performance.now();
-  /** From this page's clock to the members'. */
+  /** The offset from this page's clock to the members' clock. */
   #ahead = -Infinity;
-  /** What was before is still being told. */
+  /** True while the server is still replaying buffered events. */
   #isOpening = true;
 
-  /** Lines of the log; none where it is an etcd's elsewhere. */
+  /** The number of Raft logs to draw. It is zero for an external etcd. */
   readonly #members = signal(3);
 
   readonly layout = computed(() =>
@@ -67,7 +70,7 @@ export class Desk {
 
   readonly picture = computed((): Picture => {
     const { column, now, left, keyRows, watchers } = this.layout.value;
-    // Only to be drawn anew when more is known.
+    // Read the signal only to subscribe to it.
     this.#known.valueOf();
     const shown = this.shown.value;
     return pictureAt(this.director, shown, {
@@ -106,17 +109,17 @@ export class Desk {
     this.#showing.goOn();
   }
 
-  /** A folder, a key, or one change of it. */
+  /** Opens a key prefix, a key, or one change to a key. */
   openKey(key: string, revision?: number): void {
     if (key.endsWith('/')) this.open(shortKey(key));
     else if (revision === undefined) this.choose({ type: 'key', key });
     else this.choose({ type: 'change', key, revision });
   }
 
-  /** Without a server, too: whoever has facts can show them. */
+  /** Resets the state for a new event stream. It does not depend on a server connection. */
   begin(hello: Hello): void {
     this.director = new Director(new Memory());
-    // They have their places on the page before they say something.
+    // Create the members now, so that their rows appear before their first event.
     for (const name of hello.members) this.director.memory.member(name);
     this.hello.value = hello;
     this.#ahead = hello.now === undefined ? -Infinity : hello.now - performance.now();
@@ -138,11 +141,11 @@ export class Desk {
     this.#ahead = Math.max(this.#ahead, last.at - performance.now());
     this.director.hear(facts);
     for (const fact of facts) if (fact.type === 'armed') this.controls.hear(fact);
-    // Hundreds of messages a second are drawn once a frame.
+    // Rendering is deferred to the next frame, because hundreds of messages can arrive per second.
     this.#isNew = true;
   }
 
-  /** All that was before is known. */
+  /** Called when the replay of buffered events is complete. */
   openNow(): void {
     this.#settle();
     this.#isOpening = false;
@@ -152,7 +155,7 @@ export class Desk {
   #settle(): void {
     this.director.settle(performance.now() + this.#ahead);
     this.#members.value = this.director.memory.memberCount;
-    // What is too new to be shown now is drawn later, also if nothing else happens until then.
+    // Events that are too recent to schedule must be rendered later, even if no more arrive.
     this.#isNew = this.director.isWaiting;
     this.#known.value++;
   }
@@ -166,12 +169,13 @@ export class Desk {
     if (!this.isPlaying.value) return;
     const isAtEnd = this.#showing.run(this.director.programme, seconds);
     this.#followHeld();
-    // Nothing moves, but a clock may run: a write that waits, a leader that is not heard.
+    // Keep rendering at the end of playback while a timer is displayed, as for a paused write or a
+    // silent leader.
     const { thread, members } = this.picture.value;
     if (isAtEnd && (thread || members.some(({ silenceMs }) => silenceMs > 0))) this.#known.value++;
   }
 
-  /** A write that waits is followed, until its way is over. */
+  /** Switches to the request flow view for a paused write, until that request completes. */
   #followHeld(): void {
     const { thread } = this.picture.value;
     const id = thread?.gate === undefined ? undefined : thread.request.id;
@@ -193,7 +197,7 @@ export class Desk {
     return this.director.programme.threads.findLast((thread) => thread.request === request);
   }
 
-  /** Its way from the beginning, from left to right. */
+  /** Replays a request from its start in the request flow view. */
   follow(request: string): void {
     const thread = this.threadOf(request);
     if (thread === undefined) return;
@@ -210,12 +214,12 @@ export class Desk {
     this.goTo(this.director.programme.end, true);
   }
 
-  /** Going back is pulling the paper to the right. */
+  /** Scrolls the timeline to a column position. */
   pull(place: number): void {
     this.goTo(shownOf(this.director.programme, place));
   }
 
-  /** The chosen key stays chosen. */
+  /** Jumps to a revision and keeps the selected key. */
   goToRevision(revision: number): void {
     const { memory } = this.director;
     const chosen = this.chosen.value;
@@ -228,7 +232,7 @@ export class Desk {
     this.#showing.step(this.director, direction);
   }
 
-  /** Holds the next write there, or lets go the one that waits. */
+  /** Releases the write that is paused at this breakpoint, or else toggles the breakpoint. */
   async toggleGate(gate: Gate): Promise<void> {
     const thread = this.picture.value.thread;
     if (thread?.gate === gate) await this.order({ type: 'release', id: thread.request.id });
@@ -238,7 +242,10 @@ export class Desk {
     }
   }
 
-  /** What the viewer does is to be seen at once: what was still to be told gives way. */
+  /**
+   * Sends a control command. Except for a release, playback first jumps to live, so that the effect
+   * is visible at once.
+   */
   order(order: Order): Promise<void> {
     if (order.type !== 'release') this.goLive();
     return this.controls.give(order);

@@ -1,4 +1,5 @@
-// What the entries of the log have written: writes that came together share one, and each has a revision of its own.
+// Maps log entries to the revisions that they wrote. Batched writes share an entry, but each has
+// its own revision.
 import type { Memory } from './event-store.js';
 import type { Column, Request, Revision } from './records.js';
 
@@ -14,17 +15,19 @@ export function revisionsIn(memory: Memory, column: Column): readonly Revision[]
   return made;
 }
 
-/** What this request has written. */
+/** Returns the revision that the request wrote. */
 export function revisionOf(memory: Memory, { place, asks }: Request): Revision | undefined {
   const column = memory.column(place ?? Infinity);
   const made = column ? revisionsIn(memory, column) : [];
   return made.find(({ changes }) => changes.some(({ key }) => key === asks?.key)) ?? made.at(-1);
 }
 
-/** Asked for in each frame; what is whole stays as it is. */
+/** Caches the result for complete columns, because it is needed on every frame. */
 const known = new WeakMap<Column, Written>();
 
-/** All keys that a column has changed, and how many more there are. */
+/**
+ * Returns the key changes of a column, and the number of further changes that were not reported.
+ */
 export function changesIn(memory: Memory, column: Column): Written {
   const before = known.get(column);
   if (before) return before;

@@ -1,4 +1,5 @@
-// The stream of facts from the server. A browser that was slow or away gets a new connection, and with it a new beginning.
+// Connects to the server's event stream. After a reconnect, or if the browser falls behind, the
+// stream starts over with a `hello` event.
 import type { Fact } from '../../events.js';
 import { openAddress } from './url-sync.js';
 import type { Desk } from './app-state.js';
@@ -8,7 +9,7 @@ import type { Hello, ListedKeys } from './api-types.js';
 export function listen(desk: Desk, lessons: Lessons): void {
   const events = new EventSource('events');
   events.addEventListener('hello', (event: MessageEvent<string>) => {
-    // Our own server's: the types are shared.
+    // Safe because the server shares these types.
     const hello = JSON.parse(event.data) as Hello;
     desk.begin(hello);
     lessons.begin(hello);
@@ -20,7 +21,7 @@ export function listen(desk: Desk, lessons: Lessons): void {
     desk.hear(facts);
     lessons.hear(facts);
   });
-  // What came before was the past.
+  // This event marks the end of the replay of buffered events.
   events.addEventListener('now', () => {
     desk.openNow();
     openAddress(desk);

@@ -1,5 +1,5 @@
-// Memory: all facts, filed by what they are about, so that any moment of them can be looked up. It draws no conclusions: what is
-// shown when, the director decides (apiserver/console/ui/playback/scheduler.ts).
+// The UI's store of received events, indexed by request, member, revision and key, so that the
+// state at any time can be looked up. PlaybackScheduler decides what is shown when.
 import type { Fact } from '../../events.js';
 import { forgetOldest, heardOf } from './request-history.js';
 import {
@@ -15,31 +15,31 @@ import {
 } from './records.js';
 import { RegistryPast, revisionsOf } from './key-history.js';
 
-/** Older ones are forgotten, but for open watches. */
+/** Older requests are evicted, except for open watches. */
 const requestsMax = 20_000;
 const columnsMax = 200_000;
 const ratesMax = 4_000;
 
 export class Memory {
   readonly requests = new Map<string, Request>();
-  /** Open ones, and those that are over, in the order in which they came. */
+  /** All watch requests, open or ended, in arrival order. */
   readonly watches: Request[] = [];
   readonly members = new Map<string, MemberPast>();
   readonly revisions = new Map<number, Revision>();
   readonly registry = new RegistryPast();
   readonly #placeOfIndex = new Map<number, number>();
   readonly #placeOfRevision = new Map<number, number>();
-  /** In their order. */
+  /** Rate events in arrival order. */
   readonly rates: Extract<Fact, { type: 'rate' }>[] = [];
   #columns: Column[] = [];
-  /** The place of the first of them. */
+  /** The position of the first element of `#columns`. */
   #firstPlace = 0;
-  /** From before the first fact, the newest first. */
+  /** Columns from before the first event, newest first. */
   #older: Column[] = [];
-  /** Whether entries are told: an etcd elsewhere has a log that nobody here sees. */
+  /** True if Raft log events are available. They are not for an external etcd. */
   hasLog = false;
 
-  /** Without a log there is nothing to draw of them. */
+  /** The number of members to draw, which is zero if no Raft log is visible. */
   get memberCount(): number {
     const [first] = this.members.values();
     const isKnown = this.hasLog || this.members.size > 1 || (first?.pulses.length ?? 0) > 0;
@@ -55,7 +55,7 @@ export class Memory {
     return member;
   }
 
-  /** What there was when the page was opened: dots to the left of the first fact. */
+  /** Adds the initial key list, whose revisions become columns to the left of the first event. */
   list(keys: readonly ListedKey[]): void {
     this.registry.list(keys);
     const first = this.#columns.find(({ revision }) => revision !== undefined)?.revision;
@@ -83,7 +83,7 @@ export class Memory {
     return this.#firstPlace - this.#older.length;
   }
 
-  /** Where the next column will stand. */
+  /** The position of the next column. */
   get nextPlace(): number {
     return this.#firstPlace + this.#columns.length;
   }
@@ -92,7 +92,7 @@ export class Memory {
     return this.#placeOfRevision.get(revision);
   }
 
-  /** The last revision that was written up to this column. */
+  /** Returns the last revision that was written at or before this column. */
   revisionUpTo(place: number): number {
     for (let at = Math.min(place, this.nextPlace - 1); at >= this.firstPlace; at--) {
       const revision = this.column(at)?.revision;
@@ -166,11 +166,12 @@ export class Memory {
     this.hasLog = true;
     this.member(member).received.reach(index, at);
     const known = this.column(this.#placeOfIndex.get(index) ?? Infinity);
-    // A member that is behind tells of what was there before the first fact: that has its dots from `list`.
+    // A lagging member may report entries from before the first event. The initial key list already
+    // covers those.
     if (known === undefined && index < (this.#columns[0]?.index ?? 0)) return;
     const column = known ?? this.#add({ index, term, bytes, at });
     if (term > column.term) {
-      // Another leader wrote another entry in its place (Raft §5.3).
+      // A new leader overwrote the entry at this index (Raft §5.3).
       Object.assign(column, { term, bytes, at, request: undefined, revision: undefined });
     }
     const [first] = ids;
@@ -208,7 +209,7 @@ export class Memory {
     column.appliedAt = Math.min(at, column.appliedAt ?? at);
     if (revision === undefined || column.revision !== undefined) return;
     const before = this.revisionUpTo(column.place - 1);
-    // It has changed no key.
+    // The entry changed no key.
     if (revision === before) return;
     column.revision = revision;
     column.firstRevision = firstAfter(before, revision);
@@ -219,7 +220,7 @@ export class Memory {
   #changed(fact: Extract<Fact, { type: 'changed' }>): void {
     const { revision, changes, at, id } = fact;
     const known = this.revisions.get(revision);
-    // Several members may tell of it; only one knows whose request it was.
+    // Several members may report the same change, but only one knows the request that caused it.
     if (known !== undefined && known.changes.length > 0 && known.changes.length >= changes.length) {
       if (id !== undefined) this.revisions.set(revision, { ...known, id });
       return;
@@ -236,7 +237,7 @@ export class Memory {
   }
 
   #toldOf({ revision, ids, more, at }: Extract<Fact, { type: 'told' }>): void {
-    // Members tell of it at once; what has changed may come later.
+    // A watch delivery can be reported before the change itself.
     const nothing: Revision = { revision, changes: [], more: 0, at, member: '' };
     const known = this.revisions.get(revision) ?? nothing;
     this.revisions.set(revision, known);

@@ -1,4 +1,5 @@
-// The open registry: what the viewer has typed or opened, and the lines that it leaves, at the revision that is shown.
+// The state of the key browser: the filter, the scroll position and the matching rows at the
+// displayed revision.
 import { signal } from '@preact/signals';
 import type { Memory } from './event-store.js';
 import { registryList, type Listed } from '../view-model/key-list.js';
@@ -6,15 +7,17 @@ import { registryList, type Listed } from '../view-model/key-list.js';
 const listEveryMs = 400;
 
 export class OpenRegistry {
-  /** Undefined: the other keys are folded. */
+  /** Undefined while the key browser is closed. */
   readonly filter = signal<string | undefined>(undefined);
-  /** The first line that is seen. */
+  /** The index of the first visible row. */
   readonly scrolled = signal(0);
-  /** The line that the keyboard is at. */
+  /** The row that has the keyboard cursor. */
   readonly marked = signal<string | undefined>(undefined);
   #listed = { id: '', filter: '', at: -Infinity, list: [] as readonly Listed[] };
 
-  /** So many lines from the first that is seen. Read anew at most some times a second. */
+  /**
+   * Returns the visible rows. For an unchanged filter, the list is recomputed at most every 400 ms.
+   */
   lines(memory: Memory, revision: number, rows: number): readonly Listed[] {
     const filter = this.filter.value ?? '';
     const id = `${filter} ${revision} ${memory.registry.keys.size}`;
@@ -26,7 +29,7 @@ export class OpenRegistry {
     return this.#listed.list.slice(this.scrolled.value, this.scrolled.value + rows);
   }
 
-  /** Below the last line that is seen. */
+  /** Returns the number of rows below the visible ones. */
   more(rows: number): number {
     return Math.max(0, this.#listed.list.length - this.scrolled.value - rows);
   }

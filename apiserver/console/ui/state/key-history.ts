@@ -1,16 +1,19 @@
-// The keys with all their states that are known: from the list that the page begins with, and from each change since.
+// The known versions of each key, from the initial key list and all later changes.
 import type { KeyChange } from '../../events.js';
 import type { KeyPast, KeyState, ListedKey, Revision } from './records.js';
 import { lastUpTo } from './monotonic-series.js';
 
-/** Of one key. A lease changes every few seconds. */
+/** The limit per key. A Lease changes every few seconds. */
 const statesMax = 10_000;
 
 const revisionOf = ({ revision }: KeyState): number => revision;
 
 export class RegistryPast {
   readonly keys = new Map<string, KeyPast>();
-  /** Revisions at which a key began, or ended, in order: the difference is how many there are. */
+  /**
+   * Sorted revisions at which keys were created and deleted. The difference of the counts up to a
+   * revision is the number of keys.
+   */
   readonly #births: number[] = [];
   readonly #deaths: number[] = [];
 
@@ -20,7 +23,8 @@ export class RegistryPast {
       if (known && (known.states[0]?.revision ?? Infinity) <= mod) continue;
       const past: KeyPast = known ?? { key, states: [], isThere: true };
       const last: KeyState = { revision: mod, isDeleted: false, version, bytes, summary };
-      // Its line begins where it was made; what it held until then is told when it is asked for.
+      // The key's row starts at its create revision. The value at that revision is fetched on
+      // demand.
       const first: KeyState = { ...last, revision: create, version: 1, summary: '' };
       past.states.unshift(...(create < mod ? [first, last] : [last]));
       if (known === undefined) this.#births.push(create);
@@ -37,7 +41,7 @@ export class RegistryPast {
     if (past.states[at - 1]?.revision === revision) return;
     past.states.splice(at, 0, { revision, isDeleted, version, bytes, summary });
     if (past.states.length > statesMax) past.states.splice(0, statesMax >> 1);
-    // A key that was there before anything was told of it was made at some time before all others.
+    // A key that existed before its first event counts as created at revision 0.
     if (!past.isThere) insert(this.#births, version === 1 && !isDeleted ? revision : 0);
     if (isDeleted) insert(this.#deaths, revision);
     past.isThere = !isDeleted;
@@ -49,7 +53,7 @@ export class RegistryPast {
   }
 }
 
-/** Undefined: the key was not there. */
+/** Returns undefined if the key did not exist at that revision. */
 export function stateAt(past: KeyPast, revision: number): KeyState | undefined {
   const state = past.states[lastUpTo(past.states, revision, revisionOf)];
   return state?.isDeleted === false ? state : undefined;
@@ -59,7 +63,10 @@ function insert(numbers: number[], number: number): void {
   numbers.splice(lastUpTo(numbers, number, (n) => n) + 1, 0, number);
 }
 
-/** The last change of each key, as the revisions that made them: what is known from before the first fact. */
+/**
+ * Groups the listed keys by mod revision. This is all that is known about revisions before the
+ * first event.
+ */
 export function revisionsOf(
   keys: readonly ListedKey[],
   isWanted: (revision: number) => boolean,

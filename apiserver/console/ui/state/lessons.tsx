@@ -1,5 +1,5 @@
-// What the page knows about lessons: which is open, how far the viewer is, and which are done. This is kept in the browser, where it may
-// be kept. The steps move on by themselves, with what the server tells (../lessons/).
+// The UI's lesson state: the open lesson, its progress and the completed lessons. It is saved in
+// localStorage if that is available. Steps advance automatically as events arrive.
 import { signal } from '@preact/signals';
 import { lessons } from '../../lessons/lessons.js';
 import { Progress, type Place } from '../../lessons/progress.js';
@@ -8,27 +8,27 @@ import { Witness } from '../../lessons/action-detector.js';
 import type { Fact } from '../../events.js';
 import type { Hello } from './api-types.js';
 
-/** As it is kept. */
+/** The format in localStorage. */
 interface Kept {
-  /** Titles. */
+  /** The titles of the completed lessons. */
   readonly done: readonly string[];
   readonly now?: Place & { readonly title: string };
 }
 
 const keptAs = 'frontdesk-lessons';
 const drawerWidth = 380;
-/** Beside a drawer the page needs this much; else the drawer covers it. */
+/** The minimum page width next to the drawer. In a narrower window, the drawer covers the page. */
 const pageWidthMin = 760;
 
 export class Lessons {
   readonly isOpen = signal(false);
-  /** Undefined: the list of all. */
+  /** The open lesson, or undefined while the list is shown. */
   readonly now = signal<(Place & { readonly progress: Progress }) | undefined>(undefined);
   readonly done = signal<ReadonlySet<string>>(new Set());
   readonly measured = signal<Measured | undefined>(undefined);
   #witness = new Witness();
   #speed = new Speed();
-  /** In the members' time: of the newest fact. */
+  /** The time of the newest event, in the members' clock. */
   #latest = 0;
 
   constructor() {
@@ -38,7 +38,7 @@ export class Lessons {
     if (lesson && now) this.#show(new Progress(lesson, now));
   }
 
-  /** What the drawer takes of the window. */
+  /** Returns the width that the drawer takes from a window of the given width. */
   widthIn(window: number): number {
     return this.isOpen.value && window - drawerWidth >= pageWidthMin ? drawerWidth : 0;
   }
@@ -47,7 +47,7 @@ export class Lessons {
     this.isOpen.value = !this.isOpen.value;
   }
 
-  /** After each connection the server tells anew what it remembers. */
+  /** Resets the detectors, because the server replays its buffered events on every connection. */
   begin({ now = 0 }: Hello): void {
     this.#latest = Math.max(this.#latest, now);
     this.#witness = new Witness();
@@ -64,7 +64,7 @@ export class Lessons {
     this.measured.value = this.#speed.last;
   }
 
-  /** Undefined: back to the list. */
+  /** Opens a lesson, or returns to the list if `title` is undefined. */
   choose(title: string | undefined): void {
     const lesson = lessons.find((each) => each.title === title);
     this.#show(lesson && Progress.begin(lesson, this.#latest));
@@ -89,7 +89,8 @@ export class Lessons {
 
 function read(): Kept {
   try {
-    const kept = JSON.parse(localStorage.getItem(keptAs) ?? '') as Partial<Kept>; // as: written below, perhaps by an older page
+    // Safe because `save` wrote it, though possibly in an older version.
+    const kept = JSON.parse(localStorage.getItem(keptAs) ?? '') as Partial<Kept>;
     const { done = [], now } = kept;
     return now?.skipped === undefined ? { done } : { done, now };
   } catch {
@@ -101,6 +102,6 @@ function keep(kept: Kept): void {
   try {
     localStorage.setItem(keptAs, JSON.stringify(kept));
   } catch {
-    // This browser keeps nothing: the next visit begins anew.
+    // localStorage is unavailable, so progress lasts only for this visit.
   }
 }

@@ -1,6 +1,10 @@
-// Steps: a number that only grows (the last entry on a disk, a place on the paper), with the time of each step. Looked up both ways.
+// A monotonically increasing series, such as a member's last persisted index, that can be searched
+// by time or by value.
 
-/** Index of the last item whose number is at most `limit`; -1: none. The numbers must not fall. */
+/**
+ * Returns the index of the last item whose number is at most `limit`, or -1. The items must be
+ * sorted by that number.
+ */
 export function lastUpTo<T>(
   items: readonly T[],
   limit: number,
@@ -28,7 +32,10 @@ const valueOf = (step: Step): number => step.value;
 export class Steps {
   #steps: Step[] = [];
 
-  /** What is told again, or late, changes nothing but may correct the time of the last step. */
+  /**
+   * Records a value. A repeated or lower value is ignored, except that a repeat can move the last
+   * timestamp earlier.
+   */
   reach(value: number, at: number): void {
     const last = this.#steps.at(-1);
     if (last === undefined || value > last.value) {
@@ -38,12 +45,12 @@ export class Steps {
     }
   }
 
-  /** The value that holds at this time; undefined: before the first step. */
+  /** Returns the value at a time, or undefined before the first sample. */
   valueAt(at: number): number | undefined {
     return this.#steps[lastUpTo(this.#steps, at, atOf)]?.value;
   }
 
-  /** When it came to this value or passed it. */
+  /** Returns the time at which the series first reached or exceeded the value. */
   whenReached(value: number): number | undefined {
     const before = lastUpTo(this.#steps, value - 1, valueOf);
     return this.#steps[before + 1]?.at;

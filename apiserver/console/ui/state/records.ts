@@ -1,4 +1,4 @@
-// What is remembered of a request, a column, a key, a member: plain records that facts fill in. Read next: event-store.ts.
+// The records that EventStore builds from events, for requests, columns, keys and members.
 import type { Fact, FieldChange, Gate, Station, Time } from '../../events.js';
 import { Steps } from './monotonic-series.js';
 
@@ -6,38 +6,46 @@ type Told<Type extends Fact['type']> = Extract<Fact, { type: Type }>;
 
 export interface Request extends Omit<Told<'request'>, 'type'> {
   user?: string;
-  /** When it left each station. */
+  /** The time at which the request passed each stage. */
   readonly passed: Partial<Record<Station, Time>>;
   filled?: readonly FieldChange[];
   asks?: Told<'asks'>;
   readonly holds: { readonly gate: Gate; readonly from: Time; to?: Time }[];
-  /** The place of the column that it made. */
+  /** The position of the column that the request wrote. */
   place?: number;
   answered?: Told<'answered'>;
   endedAt?: Time;
 }
 
-/** One entry of the log; without a log, or from before the first fact: one revision. */
+/** One Raft log entry. Without a log, or before the first event, a column is one revision. */
 export interface Column {
-  /** Columns are numbered from left to right; those from before the first fact have negative numbers. */
+  /** The position, numbered from left to right. It is negative before the first event. */
   readonly place: number;
   readonly index?: number;
   term: number;
   bytes: number;
-  /** Its last, and its first where it has several: writes that came together share an entry. */
+  /**
+   * The entry's last and first revision. They differ if several writes were batched into the entry.
+   */
   revision?: number;
   firstRevision?: number;
-  /** The request that is in it, where that is known. */
+  /** The ID of the request in this entry, if known. */
   request?: string;
-  /** When any member had it first, and when it first counted. */
+  /** The times at which any member first appended and first applied the entry. */
   at: Time;
   appliedAt?: Time;
 }
 
-/** Of one entry. A store that was restored from a backup leaves out more than these: they are nobody's. */
+/**
+ * The maximum number of revisions per entry. A larger gap comes from a snapshot restore and belongs
+ * to no entry.
+ */
 const revisionsMax = 1000;
 
-/** The first revision of an entry whose last one is `revision`. `before`: what was written until then; 0: nobody knows. */
+/**
+ * Returns the first revision of an entry whose last is `revision`. `before` is the previous
+ * revision, or 0 if unknown.
+ */
 export const firstAfter = (before: number, revision: number): number =>
   before === 0 || revision - before > revisionsMax ? revision : before + 1;
 
@@ -51,7 +59,7 @@ export interface KeyState {
 
 export interface KeyPast {
   readonly key: string;
-  /** In the order of their revisions. */
+  /** Sorted by revision. */
   readonly states: KeyState[];
   isThere: boolean;
 }
@@ -63,7 +71,7 @@ export interface Revision extends Omit<Told<'changed'>, 'type'> {
 export type Pulse = Told<'pulse'>;
 export type MemberState = Told<'state'>['state'];
 
-/** Entries are known by their indexes here. */
+/** A member's history. The series hold Raft log indexes. */
 export interface MemberPast {
   readonly name: string;
   readonly received: Steps;
@@ -90,13 +98,13 @@ export function pulsed(member: MemberPast, pulse: Pulse): void {
   const { pulses, saved, committed, applied } = member;
   pulses.push(pulse);
   if (pulses.length > 2 * pulsesMax) pulses.splice(0, pulsesMax);
-  // What it had before it was listened to.
+  // The status also covers progress from before recording began.
   saved.reach(pulse.saved, pulse.at);
   committed.reach(pulse.committed, pulse.at);
   applied.reach(pulse.applied, pulse.at);
 }
 
-/** As GET /keys tells it. */
+/** A key as returned by GET /keys. */
 export interface ListedKey {
   readonly key: string;
   readonly bytes: number;

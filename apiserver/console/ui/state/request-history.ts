@@ -1,4 +1,4 @@
-// What facts tell of one request, written into its record.
+// Updates a request's record from its events.
 import type { Fact } from '../../events.js';
 import type { Request } from './records.js';
 
@@ -34,7 +34,7 @@ export function heardOf(request: Request, fact: Extract<Fact, { id: string }>): 
   }
 }
 
-/** A watch that is open is still needed. */
+/** Evicts the oldest request that is not an open watch. */
 export function forgetOldest(requests: Map<string, Request>): void {
   for (const [id, { verb, endedAt }] of requests) {
     if (verb === 'watch' && endedAt === undefined) continue;

@@ -1,9 +1,9 @@
-// What the viewer has chosen to look at closely.
+// The item that the viewer has selected for inspection.
 export type Chosen =
   | { readonly type: 'change'; readonly key: string; readonly revision: number }
   | { readonly type: 'key'; readonly key: string }
   | { readonly type: 'help' }
-  /** A folder's objects. */
+  /** The objects under a key prefix. */
   | { readonly type: 'table'; readonly folder: string }
   | { readonly type: 'member'; readonly name: string }
   | { readonly type: 'column'; readonly place: number }

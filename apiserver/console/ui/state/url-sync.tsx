@@ -1,10 +1,11 @@
-// The address of the page leads back to what is seen: the moment, an open folder, a chosen key, the line.
+// Keeps the URL fragment in sync with the view: the point in time, the key filter, the selected key
+// and the request flow view.
 import type { Desk } from './app-state.js';
 import { linkTo, shownFrom } from './permalink.js';
 
 const writeEveryMs = 300;
 
-/** Live there is no moment to come back to, only the view. */
+/** Builds the URL fragment. It includes the point in time only while playback is paused. */
 function addressOf(desk: Desk): string {
   const { chosen, filter, isFollowing, isPlaying, director, picture } = desk;
   const query = new URLSearchParams(isPlaying.value ? '' : linkTo(director.memory, picture.value));
@@ -14,7 +15,9 @@ function addressOf(desk: Desk): string {
   return `#${query.toString()}`;
 }
 
-/** Once all that was before is known. */
+/**
+ * Restores the view from the URL. It must be called after the buffered events have been replayed.
+ */
 export function openAddress(desk: Desk): void {
   const link = location.hash.slice(1);
   const query = new URLSearchParams(link);
@@ -26,7 +29,7 @@ export function openAddress(desk: Desk): void {
   desk.isFollowing.value = query.get('follow') === '1';
 }
 
-/** To be called with each frame. */
+/** Returns a function that updates the URL. It is meant to be called on every animation frame. */
 export function addressWriter(desk: Desk): (at: number) => void {
   let [written, next] = [location.hash, 0];
   return (at) => {

@@ -1,11 +1,12 @@
-// What the server told of the chosen key or folder. Read again whenever another one, or another moment, is chosen.
+// Fetches the details of the selected key or key prefix, and fetches them again when the selection
+// or revision changes.
 import { signal, useSignalEffect } from '@preact/signals';
 import type { Chosen } from './selection.js';
 import type { Desk } from './app-state.js';
 import type { KeyAnswer, TableAnswer } from './api-types.js';
 
 interface Answer {
-  /** The key, or the folder. */
+  /** The key or key prefix. */
   readonly of: string;
   readonly is: KeyAnswer | TableAnswer;
 }
@@ -16,7 +17,7 @@ interface Refusal {
 }
 
 const answer = signal<Answer | undefined>(undefined);
-/** Why it cannot be read; of what was compacted, the oldest revision that there is. */
+/** The error of the last fetch. For a compacted revision, it includes the oldest available one. */
 export const refusal = signal<Refusal | undefined>(undefined);
 let last = '';
 
@@ -24,8 +25,9 @@ async function read(of: string, path: string, query: Record<string, string>): Pr
   const asked = `${path}?${new URLSearchParams(query).toString()}`;
   last = asked;
   const told = await fetch(asked).catch(() => undefined);
-  const body = (await told?.json()) as (Answer['is'] & Partial<Refusal>) | undefined; // as: our own server's
-  // Somebody who walks along the changes is faster than the answers.
+  // Safe because the server is ours.
+  const body = (await told?.json()) as (Answer['is'] & Partial<Refusal>) | undefined;
+  // Ignore a stale response. The viewer can step through changes faster than responses arrive.
   if (last !== asked) return;
   const isRead = told?.ok === true && body !== undefined;
   const { message = 'The server does not answer.', oldest } = body ?? {};
@@ -61,7 +63,7 @@ export function tableOf(folder: string): TableAnswer | undefined {
   return told?.of === folder && 'rows' in told.is ? told.is : undefined;
 }
 
-/** Secrets are shown one by one, to whoever asks for this one. */
+/** Fetches a Secret's value, which the server returns only on explicit request. */
 export function reveal(desk: Desk, key: string): void {
   const { real } = desk.picture.peek();
   readChosen({ type: 'key', key }, desk.revision.peek(), real, true);

@@ -1,5 +1,5 @@
-// Where things are when one request is followed: a rail from the client to the watchers, on which the logs of all members lie side by
-// side. In the units of timeline-layout.ts.
+// The layout of the request flow view: a horizontal path from the client to the watchers, with the
+// members' logs in parallel. It uses the same units as the timeline layout.
 import type { Station } from '../../events.js';
 import type { Layout } from './timeline-layout.js';
 import { clamp, mix } from '../playback/animation.js';
@@ -9,10 +9,10 @@ export type Stop = Station | 'gate:admission' | 'gate:transaction' | 'gate:disk'
 export interface LineLayout {
   readonly width: number;
   readonly pad: number;
-  /** Of the rail. */
+  /** The y coordinate of the path. */
   readonly y: number;
   readonly stops: Readonly<Record<Stop, number>>;
-  /** The place for the next entry, and how far the earlier ones are apart. */
+  /** The horizontal extent of the logs. */
   readonly logFrom: number;
   readonly logTo: number;
   readonly next: number;
@@ -30,9 +30,9 @@ export interface LineLayout {
   readonly small: number;
 }
 
-/** The line keeps its size on a phone, and pans with the request. */
+/** On a phone, the view keeps this width and pans with the request. */
 const widthOnPhone = 1180;
-/** Shares of the way between the left edge and the logs. */
+/** The position of each stop, as a fraction of the distance from the left edge to the logs. */
 const shares: Readonly<Record<Stop, number>> = {
   client: 0.015,
   permission: 0.2,
@@ -58,10 +58,10 @@ export function lineLayout(layout: Layout): LineLayout {
   const cell = count > 3 ? 26 : 34;
   const stops = Object.fromEntries(
     Object.entries(shares).map(([stop, share]) => [stop, pad + (logFrom - pad) * share]),
-  ) as Record<Stop, number>; // as: the same keys
+  ) as Record<Stop, number>; // Safe because the keys are unchanged.
   const last = y + (apart * (count - 1)) / 2;
   const tableY = Math.max(last, y + apart) + 78;
-  // On a phone the content stands below the logs.
+  // On a phone, the detail panel goes below the logs.
   const below = isNarrow ? last + 62 : y + 62;
   const revision = pad + inner * 0.812;
   return {

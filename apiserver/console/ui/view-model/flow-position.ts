@@ -1,4 +1,4 @@
-// Where the followed request is on the line at one moment, as a pure function of its thread.
+// Computes the position of the narrated request in the request flow view.
 import type { LineLayout, Stop } from './flow-layout.js';
 import { clamp, mix } from '../playback/animation.js';
 import type { Picture } from './frame.js';
@@ -11,15 +11,20 @@ export interface Point {
 }
 
 export interface OnLine extends Point {
-  /** 1: a capsule with its name; 0: it has become an entry of the log, or an answer. */
+  /**
+   * 1 while the request is drawn as a labeled capsule, and 0 once it has shrunk into a log entry or
+   * a response.
+   */
   readonly isCapsule: number;
-  /** As far as the rail has been travelled. */
+  /** The x coordinate up to which the path is highlighted. */
   readonly deepest: number;
 }
 
 const isStop = (place: Place, { stops }: LineLayout): place is Stop => place in stops;
 
-/** The key is compared at the transaction, and changed where the revision is. */
+/**
+ * The `key` location is drawn at the transaction before the write, and at the revision after it.
+ */
 function pointOf(line: LineLayout, picture: Picture, place: Place, isWritten: boolean): Point {
   const { y, stops, next, revision, members } = line;
   if (place === 'key') return { x: isWritten ? revision : stops.transaction, y };

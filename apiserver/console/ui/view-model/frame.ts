@@ -1,5 +1,5 @@
-// Picture: what is to be seen at one moment of the showing, as a pure function of the facts and that one time. It speaks of columns,
-// keys and members; where they stand in pixels is timeline-layout.ts, how they look is apiserver/console/ui/components/timeline/timeline.tsx.
+// Computes the view model of one frame as a pure function of the events and the playback time. It
+// describes columns, keys and members, without coordinates or styles.
 import type { Time } from '../../events.js';
 import { rowsAt, type Others, type Row } from './key-rows.js';
 import type { Memory } from '../state/event-store.js';
@@ -14,19 +14,19 @@ import { watchersAt, type Watcher } from './watchers.js';
 
 export interface Death {
   readonly member: number;
-  /** Between two columns. */
+  /** A position between two columns. */
   readonly place: number;
 }
 
 export interface Picture {
   readonly shown: number;
   readonly real: Time;
-  /** The column that stands at `now`; with fractions while the paper moves. */
+  /** The column position at `now`, which is fractional while the timeline scrolls. */
   readonly position: number;
   readonly density: number;
-  /** So many columns are drawn as one. */
+  /** The number of columns that are drawn as one. */
   readonly step: number;
-  /** The last that counts. */
+  /** The last applied revision. */
   readonly revision: number;
   readonly columns: readonly ColumnNow[];
   readonly rows: readonly Row[];
@@ -36,7 +36,7 @@ export interface Picture {
   readonly members: readonly MemberNow[];
   readonly deaths: readonly Death[];
   readonly thread: ThreadNow | undefined;
-  /** Instead of one request: more of them than can be followed. */
+  /** Aggregate throughput, set when there are too many requests to show individually. */
   readonly stream: Stream | undefined;
   readonly beat: Beat | undefined;
 }
@@ -46,7 +46,7 @@ export interface Story {
   readonly programme: Programme;
 }
 
-/** Above this many in the room of one, columns are drawn in groups of two, four, eight. */
+/** Above this density, columns are drawn in groups whose size is a power of two. */
 const columnsInOne = 5;
 const stepFor = (density: number): number =>
   2 ** Math.max(0, Math.ceil(Math.log2(density / columnsInOne)));
@@ -104,20 +104,22 @@ function columnsAt(memory: Memory, { first, position, real, own, step }: Span): 
   const columns: ColumnNow[] = [];
   const last = Math.floor(position + 0.999);
   const members = [...memory.members.values()];
-  // Of a group the last stands for all. Groups begin at round numbers: they move with the paper, and do not flicker.
+  // A group is represented by its last column. Groups are aligned to multiples of `step`, so that
+  // they scroll without flickering.
   for (let place = first - (first % step) + step - 1; place <= last; place += step) {
     const column = memory.column(place);
     if (column === undefined || (column.at > real && column.at > 0)) continue;
     const { index } = column;
     const isApplied = isAppliedAt(column, real);
-    // Another request's entry in the place where the followed one is to stand would be taken for it.
+    // Hide another request's entry at the `now` line, where it would be mistaken for the narrated
+    // request.
     if (place > position - 0.5 && place !== own && (!isApplied || place > position || real === 0))
       continue;
     const isCommitted = members.some(
       ({ committed }) => index !== undefined && (committed.valueAt(real) ?? 0) >= index,
     );
     const squares = members.map(({ received, saved }): Square | undefined => {
-      // From before the first fact: it is in every log, nobody here knows as which entry.
+      // The column predates the first event, so it is in every log but its index is unknown.
       if (index === undefined) return saved.last === undefined ? undefined : 'committed';
       if ((saved.valueAt(real) ?? 0) >= index) return isCommitted ? 'committed' : 'on disk';
       return (received.valueAt(real) ?? 0) >= index ? 'sent' : undefined;
@@ -133,7 +135,7 @@ const isAppliedAt = ({ appliedAt = Infinity, place }: Column, real: Time): boole
   appliedAt <= real || (real === 0 && place < 0);
 
 function revisionAt(memory: Memory, from: number, real: Time): number {
-  // Before the first fact there is no time, only order.
+  // Columns from before the first event have an order but no timestamps.
   let place = real === 0 ? from - 1 : from + 1;
   for (; place >= memory.firstPlace; place--) {
     const column = memory.column(place);

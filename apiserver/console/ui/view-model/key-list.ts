@@ -1,17 +1,17 @@
-// The registry as a list that can be read at any size: keys that match what is typed; where too many do, the folders that they are in.
+// Lists the keys that match a filter. If too many match, they are grouped by key prefix.
 import type { Memory } from '../state/event-store.js';
 import { shortKey } from '../captions/format.js';
 import { stateAt } from '../state/key-history.js';
 
 export interface Listed {
-  /** A folder ends with a slash. */
+  /** A key, or a key prefix with a trailing slash. */
   readonly key: string;
-  /** Of the keys in a folder, and of what they hold; 0: not all are known. */
+  /** The number of keys and their total size. `bytes` is 0 if any size is unknown. */
   readonly count: number;
   readonly bytes: number;
 }
 
-/** More lines than this are folded. */
+/** Above this many matches, keys are grouped by prefix. */
 const linesMax = 40;
 
 const belongs = (key: string, filter: string): boolean =>
@@ -27,7 +27,7 @@ export function registryList(memory: Memory, revision: number, filter: string): 
   }
   const inOrder = (list: Listed[]): Listed[] => list.sort((a, b) => (a.key < b.key ? -1 : 1));
   if (found.length <= linesMax) return inOrder(found);
-  // Folders inside the one that is open, else the first ones.
+  // Group by the next path segment below the open prefix, or below the root.
   const depth = '/registry/'.length + (filter.endsWith('/') ? filter.length : 0);
   const folders = new Map<string, Listed>();
   for (const { key, bytes } of found) {

@@ -1,4 +1,5 @@
-// The keys that have a line of their own at one moment, and all others as one line.
+// Computes the timeline's key rows for a frame. Some keys have their own row, and all others share
+// one.
 import { changesIn } from '../state/entry-revisions.js';
 import type { Memory } from '../state/event-store.js';
 import { during } from '../playback/animation.js';
@@ -19,17 +20,17 @@ export interface Dot {
 
 export interface Row {
   readonly key: string;
-  /** Its height's share: lines come and go softly. */
+  /** The fraction of the full row height, which animates rows in and out. */
   readonly size: number;
   readonly state: KeyState | undefined;
   readonly dots: readonly Dot[];
-  /** Where it is there: from one place to another; the last may be open. */
+  /** The column ranges in which the key exists. The last range may be open-ended. */
   readonly spans: readonly (readonly [from: number, to: number])[];
 }
 
 export interface Others {
   readonly count: number;
-  /** The one that was changed last. */
+  /** The most recently changed key. */
   readonly last: string;
   readonly dots: readonly {
     readonly place: number;
@@ -87,14 +88,14 @@ function rowOf(memory: Memory, key: string, size: number, { revision, first, ste
   const dots: Dot[] = [];
   const spans: [number, number][] = [];
   let from: number | undefined;
-  // What lies left of the page's edge only says whether the line is there.
+  // Changes beyond the left edge only determine whether the key exists there.
   const last = lastUpTo(past.states, revision, (state) => state.revision);
   for (let index = last; index >= 0; index--) {
     const state = past.states[index];
     if (state === undefined) break;
     const place = memory.placeOfRevision(state.revision) ?? -Infinity;
     if (place >= first) {
-      // Closer ones cannot be told apart.
+      // Skip dots that would be too close to distinguish.
       const next = dots[0]?.place ?? Infinity;
       if (next - place >= step)
         dots.unshift({ place, revision: state.revision, isDeletion: state.isDeleted });
@@ -111,7 +112,7 @@ function rowOf(memory: Memory, key: string, size: number, { revision, first, ste
   return { key, size, state: stateAt(past, revision), dots, spans };
 }
 
-/** A line for all keys of a folder: a dot where any of them changed. */
+/** Builds one row for a key prefix, with a dot wherever any key under it changed. */
 function folderOf(
   memory: Memory,
   { key, count, bytes }: Listed,
@@ -159,7 +160,10 @@ function othersAt(
   return { count: Math.max(0, memory.registry.countAt(revision) - there), last: lastKey, dots };
 }
 
-/** Before anybody has touched something: the newest of what people make. */
+/**
+ * Picks the initial rows: the most recently changed objects of common kinds in the default
+ * namespace.
+ */
 export function openingRows(memory: Memory, max: number): readonly string[] {
   const names =
     /^\/registry\/(?:pods|deployments|configmaps|services|secrets|statefulsets|jobs)\/default\/(?!kube)/;

@@ -1,4 +1,4 @@
-// How the members are at one time: who leads, who is gone, how long the others have heard nothing.
+// Computes the members' state at a point in time: role, health and time since the last heartbeat.
 import type { Time } from '../../events.js';
 import type { Memory } from '../state/event-store.js';
 import type { MemberPast, MemberState } from '../state/records.js';
@@ -9,17 +9,20 @@ export interface MemberNow {
   readonly state: MemberState;
   readonly role: 'leads' | 'follows' | 'asks' | undefined;
   readonly term: number;
-  /** Since the leader was heard; 0: it is heard. */
+  /** The time since the last contact with the leader, or 0 if heartbeats are arriving. */
   readonly silenceMs: number;
   readonly patienceMs: number;
-  /** Its last entry on disk. */
+  /** The index of the last persisted entry. */
   readonly saved: number;
 }
 
-/** `runs` and `slow disk` answer; the others do not. */
+/** Returns true if the member responds to its peers, even if its disk is slow. */
 export const answers = ({ state }: MemberNow): boolean => state === 'runs' || state === 'slow disk';
 
-/** Of a member's patience: while a leader is there, a heartbeat that is late by less is the machine's doing. */
+/**
+ * While there is a leader, a heartbeat delay below this fraction of the election timeout is
+ * attributed to machine load and not shown.
+ */
 export const lateShare = 0.85;
 
 function memberAt(member: MemberPast, at: Time): MemberNow {
@@ -27,7 +30,7 @@ function memberAt(member: MemberPast, at: Time): MemberNow {
   const change = lastUpTo(states, at, (item) => item.at);
   const state = states[change]?.state ?? 'runs';
   const last = pulses[lastUpTo(pulses, at, (item) => item.at)];
-  // What it said before it died says nothing of it now.
+  // Ignore a status that the member reported before it was restarted.
   const gone = states.findLast((item, n) => n <= change && item.state === 'gone');
   const pulse = state !== 'gone' && last && last.at < (gone?.at ?? 0) ? undefined : last;
   const isSilent = pulse !== undefined && pulse.heardMs > 0 && pulse.role !== 'leads';
@@ -41,7 +44,10 @@ function memberAt(member: MemberPast, at: Time): MemberNow {
   };
 }
 
-/** With at most one that leads: a leader that is cut off may not know yet that there is another. */
+/**
+ * Returns the members with at most one leader. A partitioned leader may not know yet that it has
+ * been replaced.
+ */
 export function membersAt(memory: Memory, at: Time): readonly MemberNow[] {
   const all = [...memory.members.values()].map((member) => memberAt(member, at));
   const isLed = leaderOf(all) !== undefined;
@@ -53,7 +59,7 @@ export function membersAt(memory: Memory, at: Time): readonly MemberNow[] {
   const leader = leaderOf(members)?.name ?? leaderHeard(memory, at);
   return members.map((member) => {
     if (member.role === 'leads' && member.name !== leader) return { ...member, role: undefined };
-    // Of members elsewhere only what others say is known.
+    // The role of a member that sends no events is inferred from the other members' reports.
     const isMute = memory.members.get(member.name)?.pulses.length === 0;
     if (!isMute || leader === undefined) return member;
     return { ...member, role: member.name === leader ? 'leads' : 'follows' };

@@ -1,4 +1,5 @@
-// The followed request at one moment: where its bead is, how many real milliseconds have passed, what each station says of it.
+// Computes the narrated request's state for a frame: the marker's position, the elapsed real time
+// and the outcome so far.
 import type { Gate, Time } from '../../events.js';
 import type { Memory } from '../state/event-store.js';
 import { during } from '../playback/animation.js';
@@ -11,19 +12,22 @@ export interface ThreadNow {
   readonly request: Request;
   readonly from: Place;
   readonly to: Place;
-  /** 0: at `from`, 1: at `to`. */
+  /** The marker's progress, from 0 at `from` to 1 at `to`. */
   readonly share: number;
-  /** All where it has been until now. */
+  /** The locations visited so far. */
   readonly been: ReadonlySet<Place>;
   readonly ms: number;
   readonly isRefused: boolean;
-  /** Where somebody holds it now. */
+  /** The breakpoint at which the request is paused. */
   readonly gate: Gate | undefined;
-  /** It has its answer, and goes back up or has arrived. */
+  /** True once the response is on its way to the client or has arrived. */
   readonly isAnswered: boolean;
-  /** 1: there; falls to 0 when its thread has become history. */
+  /** The opacity, which fades to 0 after the narration ends. */
   readonly presence: number;
-  /** Seconds since it asked the store: the look back along the key's line. */
+  /**
+   * The seconds of playback since the transaction was submitted, which animate the revision
+   * comparison.
+   */
   readonly comparesFor: number | undefined;
   readonly shown: number;
 }
@@ -63,7 +67,11 @@ export function threadAt(
   };
 }
 
-/** The last gate is shut by not hearing the followers: the write itself has been let go, and waits for a majority. */
+/**
+ * Returns the breakpoint at which the request is paused. At `followers`, the write itself has been
+ * released and the leader withholds acknowledgments, so the pause lasts until the entry is
+ * committed.
+ */
 export function gateAt(memory: Memory, request: Request, real: Time): Gate | undefined {
   const hold = request.holds.findLast(({ from }) => from <= real);
   if (hold === undefined || (request.answered?.at ?? Infinity) < real) return undefined;

@@ -1,4 +1,5 @@
-// Stream: above what an eye can follow requests are no things any more: so many a second, and how long half of them take at each station.
+// Computes the throughput and the median latency of each stage, which are shown when there are too
+// many requests to follow.
 import { stations, type Station, type Time } from '../../events.js';
 import type { Memory } from '../state/event-store.js';
 import type { Request } from '../state/records.js';
@@ -7,11 +8,11 @@ import { lastUpTo } from '../state/monotonic-series.js';
 export interface Stream {
   readonly perSecond: number;
   readonly writesPerSecond: number;
-  /** Milliseconds. */
+  /** Median latencies in milliseconds. */
   readonly medians: Partial<Record<Station | 'answer', number>>;
 }
 
-/** A server tells of them once a second. */
+/** Servers report their rate once per second. */
 const windowMs = 2500;
 const samplesMax = 100;
 
@@ -57,13 +58,13 @@ function mediansOf(samples: readonly Request[]): Stream['medians'] {
 const median = (values: readonly number[]): number | undefined =>
   [...values].sort((a, b) => a - b)[values.length >> 1];
 
-/** The last of each member, and some before. */
+/** Returns enough recent rate events to include the latest from each member. */
 function ratesUntil({ rates, members }: Memory, at: Time): Memory['rates'] {
   const until = lastUpTo(rates, at, (rate) => rate.at) + 1;
   return rates.slice(Math.max(0, until - 4 * members.size), until);
 }
 
-/** The newest that had their answer by then. */
+/** Returns the newest requests that had completed by that time, excluding watches. */
 function requestsUntil({ requests }: Memory, at: Time): readonly Request[] {
   const found: Request[] = [];
   for (const request of [...requests.values()].slice(-2000).reverse()) {

@@ -1,10 +1,10 @@
-// Layout: where the bands of the page are, for one size of the window. Rows from top to bottom: who is told, what is kept, where it is
-// written. Columns are entries; `now` stands still, and the paper moves under it.
+// Computes the timeline's layout for a window size. From top to bottom, the rows are watchers, keys
+// and Raft logs. Columns are log entries, which scroll past a fixed `now` line.
 import { clamp, mix } from '../playback/animation.js';
 import type { Place } from '../playback/schedule.js';
 
 export interface Layout {
-  /** The page is drawn in these units, and scaled to the window. */
+  /** The size in layout units, which are scaled to fit the window. */
   readonly width: number;
   readonly height: number;
   readonly scale: number;
@@ -26,7 +26,7 @@ export interface Layout {
   readonly ruler: number;
   readonly keys: number;
   readonly keyHeight: number;
-  /** Besides the line of all others. */
+  /** The number of key rows, excluding the shared row for all other keys. */
   readonly keyRows: number;
   readonly log: number;
   readonly members: readonly number[];
@@ -37,9 +37,9 @@ export interface Window {
   readonly width: number;
   readonly height: number;
   readonly members: number;
-  /** Larger type for the last row of a room. */
+  /** Uses larger fonts for projection. */
   readonly isProjector: boolean;
-  /** All keys, in the room of the sentence's evidence and of the watchers. */
+  /** True if the key browser is open. It takes the space of the detail panel and the watchers. */
   readonly isOpen: boolean;
 }
 

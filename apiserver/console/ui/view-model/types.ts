@@ -1,27 +1,29 @@
-// What parts of the picture have in common: its columns, and how much of it the viewer has room for.
+// Types shared by the view model: columns and the capacity of the viewport.
 import type { Column } from '../state/records.js';
 import type { Listed } from './key-list.js';
 
-/** Of an entry in one member's log. */
+/** The state of an entry in one member's log. */
 export type Square = 'sent' | 'on disk' | 'committed';
 
 export interface ColumnNow {
   readonly column: Column;
-  /** It counts: what it wrote is in the registry. */
+  /** True once the entry has been applied to the store. */
   readonly isApplied: boolean;
-  /** It is still being made, at `now`. */
+  /** True if the column belongs to the narrated request. */
   readonly isNew: boolean;
-  /** Its first entry of a term. */
+  /** True for the first entry of a Raft term. */
   readonly beginsTerm: boolean;
-  /** In the order of the members; undefined: that member does not have it. */
+  /**
+   * The entry's state on each member, in member order. Undefined if that member does not have it.
+   */
   readonly squares: readonly (Square | undefined)[];
 }
 
 export interface View {
-  /** Columns that fit between the left edge and `now`. */
+  /** The number of columns that fit between the left edge and `now`. */
   readonly columns: number;
   readonly rows: number;
   readonly watchers: number;
-  /** The part of the whole registry that the viewer looks at, in place of the keys that the story is about. */
+  /** The key browser's visible rows, which replace the keys of recent requests. */
   readonly listed?: readonly Listed[];
 }

@@ -1,5 +1,5 @@
-// Who is told: open watches, one line each kind of client and of thing. There is room for a few: people first, then those who watch
-// what is on the page.
+// Computes the watcher rows by grouping open watches by client and resource. Only a few fit, so
+// interactive clients come first, followed by watches on the displayed keys.
 import { revisionsIn } from '../state/entry-revisions.js';
 import type { Time } from '../../events.js';
 import { isPerson, programOf } from '../captions/client-kinds.js';
@@ -13,9 +13,9 @@ export interface Watcher {
   readonly id: string;
   readonly name: string;
   readonly does: string;
-  /** The columns of which it was told. */
+  /** The columns that were delivered to the watch. */
   readonly told: readonly { readonly place: number; readonly at: Time }[];
-  /** The last thing that it was told. */
+  /** The last event that was delivered. */
   readonly last: string;
 }
 
@@ -66,7 +66,7 @@ function watcherOf(memory: Memory, { first, ids }: Group, { columns, real }: Mom
     last = `${type} ${change.key.slice(change.key.lastIndexOf('/') + 1)}`;
   }
   const name = programOf(first.agent).replace(/^kube-(.+?)(?:-manager)?$/, '$1');
-  // A long name says by itself that it is a program, which watches.
+  // Omit the verb after a long name, which already identifies a controller.
   const watches = name.length > 12 ? first.plural : `watches ${first.plural}`;
   const does = isPerson(first) ? `get ${first.plural} -w` : watches;
   return { id: first.id, name, does, told, last };
@@ -74,7 +74,7 @@ function watcherOf(memory: Memory, { first, ids }: Group, { columns, real }: Mom
 
 const watchesMax = 1000;
 
-/** Those that are open at that time, the oldest first. */
+/** Returns the watches that are open at that time, oldest first. */
 function watchesAt({ watches }: Memory, at: Time): readonly Request[] {
   const until = lastUpTo(watches, at, (watch) => watch.at) + 1;
   return watches

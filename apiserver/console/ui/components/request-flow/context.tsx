@@ -1,4 +1,4 @@
-// What every part of the line is drawn from.
+// The shared props of the request flow view's components.
 import type { Drawn } from '../timeline/context.js';
 import type { OnLine } from '../../view-model/flow-position.js';
 import type { LineLayout } from '../../view-model/flow-layout.js';

@@ -1,4 +1,5 @@
-// Below the line: what there is afterwards. The keys that the story is about, each with its revision, its changes and its size.
+// The table below the request flow view, which lists the affected keys with their revision, version
+// and size.
 import type { Row } from '../../view-model/key-rows.js';
 import type { OnRail } from './context.js';
 import { fittedKey } from '../truncate-text.js';
@@ -6,7 +7,7 @@ import { shortKey, size } from '../../captions/format.js';
 
 const rowHeight = 26;
 const titles = ['revision', 'changes', 'size'] as const;
-/** In letters. */
+/** The column spacing, in multiples of the font size. */
 const apart = 6.2;
 
 export function Keys(all: OnRail) {

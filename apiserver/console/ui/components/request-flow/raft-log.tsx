@@ -1,4 +1,5 @@
-// The members' logs beside the rail: a cell each entry, the next free place at the end, and the gate where the leader counts disks.
+// The members' Raft logs in the request flow view: one cell per entry, the next free slot, and the
+// quorum indicator.
 import type { OnRail } from './context.js';
 import type { MemberNow } from '../../view-model/members.js';
 import { majorityOf } from '../../view-model/members.js';
@@ -17,7 +18,7 @@ export function Logs(all: OnRail) {
   if (layout.members.length === 0) return null;
   const own = picture.columns.find(({ isNew }) => isNew);
   const squares = own?.squares ?? [];
-  // Somebody keeps the followers' answers from the leader.
+  // A breakpoint is withholding the followers' acknowledgments from the leader.
   const isDeaf = picture.thread?.gate === 'followers';
   const disks = squares.filter((square) => square !== undefined && square !== 'sent').length;
   const saved = isDeaf ? Math.min(1, disks) : disks;
@@ -117,7 +118,7 @@ function Track(all: TrackProps) {
   );
 }
 
-/** The paper moves here, too: each entry has its place until it is too old. */
+/** Renders one log's entries, which scroll left with the timeline position. */
 function Cells({ line, picture, n, y }: TrackProps & { readonly y: number }) {
   const size = line.cell;
   const shift = picture.position;

@@ -1,5 +1,5 @@
-// Line: one request from left to right: through the desk, into the logs, through the gate at more than half, to the watchers. Drawn from
-// the same picture as the score, at the same time.
+// The request flow view. It shows one request from left to right: through the API server, into the
+// Raft logs, past the quorum and on to the watchers. It renders the same frame as the timeline.
 import { stations, type Station } from '../../../events.js';
 import { commandOf } from '../../captions/kubectl-commands.js';
 import type { Desk } from '../../state/app-state.js';
@@ -32,7 +32,7 @@ export function Line({ desk }: { readonly desk: Desk }) {
   const at = thread && onLine(line, picture, thread);
   const rail: OnRail = { ...all, line, at };
   const { width, height } = layout;
-  // On a narrow screen the request stays in sight.
+  // On a narrow screen, pan to keep the request visible.
   const pan = clamp(width * 0.45 - (at?.x ?? 0), Math.min(0, width - line.width), 0);
   const end = layout.members.length === 0 ? line.revision - 30 : line.logFrom;
   return (
@@ -93,7 +93,10 @@ function Command({ desk, layout, line, picture }: OnRail) {
   );
 }
 
-/** Milliseconds that the request was here: since it left the station before. */
+/**
+ * Returns the milliseconds that the request spent in a stage, measured from the end of the previous
+ * stage.
+ */
 function timeAt({ request, been }: ThreadNow, station: Station, real: number): number | undefined {
   const { passed, asks } = request;
   const left = station === 'transaction' ? asks?.at : passed[station];
@@ -143,7 +146,8 @@ function GatesOnRail(all: OnRail) {
     <>
       {gatesNow(all).map((gate) => {
         const isLast = gate.gate === 'followers';
-        const x = isLast ? line.logTo + 16 : line.stops[`gate:${gate.gate}` as Stop]; // as: all others are stops
+        // Safe because the other breakpoints are stops.
+        const x = isLast ? line.logTo + 16 : line.stops[`gate:${gate.gate}` as Stop];
         const ys = isLast ? line.members : [line.y];
         const top = Math.min(...ys);
         return (
@@ -186,7 +190,7 @@ function Capsule({ line, picture, thread, at }: OnRail & { thread: ThreadNow; at
   const width = 16 + (full - 16) * at.isCapsule;
   const height = 16 + (capsuleHeight - 16) * at.isCapsule;
   const tone = thread.isRefused ? 'no' : 'go';
-  // Before a gate, not in it.
+  // Draw a paused request in front of the breakpoint instead of on top of it.
   const before = isWaiting && at.isCapsule > 0.9 ? at.x - width / 2 - 8 : at.x;
   const x = Math.max(before, line.pad + width / 2);
   const isEntry =

@@ -1,4 +1,5 @@
-// The end of the line: the revision that the registry has now, who is told of it, and the keys that the story is about.
+// The end of the request flow view: the current revision, the notified watchers and the affected
+// keys.
 import type { OnRail } from './context.js';
 import { Keys } from './keys.js';
 import { fitted } from '../truncate-text.js';

@@ -1,9 +1,9 @@
-// On the thread of the score: the gates where a write can be held, and the stream that many requests are.
+// The breakpoints and the throughput indicator on the timeline's `now` line.
 import type { Drawn } from './context.js';
 import { gateButton, gatesNow } from '../breakpoints.js';
 import type { Stream } from '../../view-model/throughput.js';
 
-/** So many requests a second are one stream: its width says how many. */
+/** Draws a high request rate as a single line whose width reflects the rate. */
 export function Flow({ layout, picture }: Drawn) {
   const { now, places, log, text } = layout;
   const { stream } = picture;
@@ -34,18 +34,22 @@ export function Flow({ layout, picture }: Drawn) {
 export const widthOfStream = ({ perSecond }: Stream): number =>
   Math.min(28, 2 + 2 * Math.log2(1 + perSecond / 10));
 
-/** Two posts beside the thread; shut, a bar across it. The last shuts by itself when nobody leads. */
+/**
+ * Draws each breakpoint as a barrier that is open or closed. The disk breakpoint also closes while
+ * there is no leader.
+ */
 export function Gates(all: Drawn) {
   const { desk, layout, picture } = all;
   const { now, text, isNarrow, places, members } = layout;
   if (isNarrow || desk.filter.value !== undefined) return null;
-  // With notes beside the stations there is no room for what the gates are for.
+  // There is no space for breakpoint labels while the stages show notes.
   const isQuiet = picture.stream === undefined && (picture.thread?.presence ?? 0) < 0.3;
   return (
     <g>
       {gatesNow(all).map((gate) => {
         const isLast = gate.gate === 'followers';
-        const y = isLast ? (members.at(-1) ?? 0) + 20 : places[`gate:${gate.gate}` as 'gate:disk']; // as: those have places
+        // Safe because the others have positions.
+        const y = isLast ? (members.at(-1) ?? 0) + 20 : places[`gate:${gate.gate}` as 'gate:disk'];
         const gap = gate.isShut ? 0 : 8;
         return (
           <g key={gate.gate} {...gateButton(desk, gate)}>

@@ -1,4 +1,4 @@
-// What every part of the score is drawn from: the picture, the layout, and where a column stands in it.
+// The shared props of the timeline's components: the frame, the layout and the column geometry.
 import type { Desk } from '../../state/app-state.js';
 import type { Layout } from '../../view-model/timeline-layout.js';
 import { clamp } from '../../playback/animation.js';
@@ -8,9 +8,9 @@ export interface Drawn {
   readonly desk: Desk;
   readonly layout: Layout;
   readonly picture: Picture;
-  /** Where a column stands. */
+  /** Returns the x coordinate of a column. */
   readonly x: (place: number) => number;
-  /** Columns go softly at the left edge. None is beyond `now`. */
+  /** Returns a column's opacity. Columns fade out at the left edge and are hidden beyond `now`. */
   readonly fade: (place: number) => number;
 }
 
@@ -26,14 +26,14 @@ export function drawn(desk: Desk): Drawn {
 
 export const bottomOf = ({ members, log }: Layout): number => (members.at(-1) ?? log) + 16;
 
-/** Numbers need room: of many columns every second, fifth, tenth has its own. */
+/** Returns how many columns share one label (1, 2, 5, 10, ...), so that labels do not overlap. */
 export function labelEvery({ layout, picture }: Drawn): number {
   const room = String(picture.revision).length * 10 + 16;
   const needed = room / (layout.column / picture.density);
   return [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000].find((each) => each >= needed) ?? 5000;
 }
 
-/** The revision that a refused write has met. */
+/** Returns the revision that a rejected write conflicted with. */
 export function conflictOf({ thread, rows }: Picture): number | undefined {
   if (thread?.request.answered?.code !== 409) return undefined;
   const { name, plural } = thread.request;

@@ -1,11 +1,12 @@
-// What is kept: a line each key, a dot each change; all others are one line, which a click opens.
+// The timeline's key rows, with one dot per change. All other keys share one row, which opens the
+// key browser.
 import type { Desk } from '../../state/app-state.js';
 import type { Dot, Row } from '../../view-model/key-rows.js';
 import { fitted, fittedKey } from '../truncate-text.js';
 import { shortKey } from '../../captions/format.js';
 import { conflictOf, type Drawn } from './context.js';
 
-/** Rows grow and shrink, so each stands where those above it end. */
+/** Returns a row's y coordinate by summing the rows above it, whose heights are animated. */
 export function rowY({ layout, picture }: Drawn, key: string | undefined): number {
   let y = layout.keys;
   for (const row of picture.rows) {
@@ -73,7 +74,7 @@ function KeyRow(all: RowProps) {
 
 const freshSeconds = 2.5;
 
-/** What has just changed lights up. */
+/** Returns true if the change is recent enough to be highlighted. */
 function isFresh({ director: { memory, programme }, shown }: Desk, place: number): boolean {
   if (place < memory.nextPlace - 200) return false;
   const at = memory.column(place)?.appliedAt;

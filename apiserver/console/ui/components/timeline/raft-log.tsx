@@ -1,5 +1,5 @@
-// Where it is written: a line each member, a square each entry. Dashed: received. Framed: on its disk. Filled: committed. What can be
-// done to a member stands beside it (apiserver/console/ui/components/fault-buttons.tsx).
+// The timeline's Raft logs, with one row per member and one square per entry. A square is dashed
+// when received, outlined when persisted and filled when committed.
 import { fitted } from '../truncate-text.js';
 import type { MemberNow } from '../../view-model/members.js';
 import type { Square } from '../../view-model/types.js';

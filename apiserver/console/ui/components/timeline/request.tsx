@@ -1,4 +1,5 @@
-// The request that is followed: one bead on one thread, down through the stations to the log, and back up. Beside it its real time.
+// Draws the narrated request on the timeline as a marker that moves down through the stages to the
+// log and back up, labeled with the elapsed real time.
 import { stations, type Station } from '../../../events.js';
 import { fitted } from '../truncate-text.js';
 import { clamp, during, mix } from '../../playback/animation.js';
@@ -54,12 +55,12 @@ function Thread(all: Drawn & { thread: ThreadNow }) {
   const key = keyOf(all);
   const keyAt = rowY(all, key);
   const compares = thread.comparesFor;
-  // It looks for the dot that it expects, and stops at the first that it meets.
+  // The revision comparison is drawn as a beam that reaches back to the key's previous change.
   const met = picture.rows
     .find((row) => row.key === key)
     ?.dots.findLast(({ place }) => place !== thread.request.place);
   const meets = met ? Math.max(left, x(met.place) + layout.dot) : left;
-  // With the bead its look goes, too.
+  // The beam fades as the marker leaves the key.
   const looks = thread.to === 'key' ? 1 : thread.from === 'key' ? 1 - thread.share : 0;
   const isLooking =
     compares !== undefined &&
@@ -108,7 +109,7 @@ export function Bead(all: Drawn) {
   const tone = thread.isRefused ? 'no' : 'go';
   const { now, text, isNarrow, watchers, ruler } = layout;
   const isWaiting = thread.gate !== undefined || thread.to === 'gate:disk';
-  // Among the dots of the past the number would be in their way.
+  // Hide the elapsed time among the rows, where it would cover earlier changes.
   const room = clamp(((watchers[0] ?? ruler) - 18 - y) / 10);
   return (
     <g opacity={thread.presence} class="bead">
@@ -130,7 +131,7 @@ export function Bead(all: Drawn) {
   );
 }
 
-/** How many disks have it, while that matters. */
+/** Shows how many members have persisted the narrated request's entry. */
 function Enough({ layout, picture, counts }: Drawn & { counts: number }) {
   const column = picture.columns.find(({ isNew }) => isNew);
   if (column === undefined || counts < 2) return null;
@@ -158,7 +159,7 @@ function Stop(all: Drawn & { station: Station }) {
   const tone = thread?.isRefused === true ? 'no' : thread?.isAnswered === true ? 'ink' : 'go';
   const isAnswer = station === 'client' && thread?.isAnswered === true;
   const title = thread && isReached ? titleOf(station, thread) : titleOf(station);
-  // In large type there is room for one note at a time.
+  // In projector mode, only one note fits at a time.
   const isTold = !desk.isProjector.value || thread?.to === station || isAnswer;
   const median = picture.stream?.medians[station === 'client' ? 'answer' : station];
   const flows = median === undefined ? '' : `half of them within ${duration(median)}`;

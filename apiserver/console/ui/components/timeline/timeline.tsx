@@ -1,5 +1,5 @@
-// Score: the picture as SVG. Columns are entries of the log, rows are who is told, what is kept, where it is written. Nothing moves
-// here by itself: each frame is drawn from the picture (apiserver/console/ui/view-model/frame.ts) and the layout (apiserver/console/ui/view-model/timeline-layout.ts).
+// Renders the timeline as SVG. Columns are log entries, and rows are watchers, keys and Raft logs.
+// It has no animations of its own: every frame is drawn from the view model and the layout.
 import type { Desk } from '../../state/app-state.js';
 import { bottomOf, conflictOf, drawn, labelEvery, type Drawn } from './context.js';
 import { Keys } from './keys.js';
@@ -87,7 +87,7 @@ function Columns(all: Drawn) {
   );
 }
 
-/** Above the threads: each number cuts its own. */
+/** The column labels. They are drawn last, so that they cover the lines. */
 function Numbers(all: Drawn) {
   const { step, columns } = all.picture;
   const every = labelEvery(all);
@@ -102,7 +102,7 @@ function Numbers(all: Drawn) {
   );
 }
 
-/** The revision above the keys, the entry above the logs. */
+/** Labels a column with its revision above the keys and its log index above the logs. */
 function Ruler({ desk, layout, picture, x, fade, shown }: Drawn & { readonly shown: ColumnNow }) {
   const { column, isNew, isApplied, beginsTerm } = shown;
   const { ruler, log, text, small } = layout;

@@ -1,4 +1,4 @@
-// Who is told: a line each, a dot for each change that it was given.
+// The timeline's watcher rows, with one dot for each delivered change.
 import { during, mix } from '../../playback/animation.js';
 import { fitted, widthOf } from '../truncate-text.js';
 import type { Drawn } from './context.js';
