@@ -1,11 +1,14 @@
-// Request bodies: read whole, within 3 MiB (apiserver's MaxRequestBodyBytes). A client that stops sending is
-// cut off by the listener's request timeout.
+// Reads a whole request body, up to 3 MiB (apiserver's MaxRequestBodyBytes). The listener's request
+// timeout disconnects a client that stops sending.
 import { badRequest, entityTooLarge } from '../apimachinery/api-error.js';
 import type { Call } from './request-context.js';
 
 export const bodyBytesMax = 3 * 1024 * 1024;
 
-/** Each takes some 200 bytes besides its own, and may have a single one. */
+/**
+ * Chunks beyond this count are merged, because each has about 200 bytes of overhead and may hold a
+ * single byte.
+ */
 const chunksMax = 1_000;
 
 const none = new Uint8Array(0);
@@ -34,7 +37,7 @@ function collect({ request, arrives }: Call): Promise<Uint8Array> {
         if (chunks.push(chunk) > chunksMax) chunks.splice(0, chunks.length, Buffer.concat(chunks));
         return;
       }
-      // What follows is read and dropped, so that the client comes to read the answer.
+      // Keep reading and discarding the body, so that the client gets to read the response.
       chunks.length = 0;
       reject(tooLarge());
     });
@@ -48,12 +51,12 @@ function collect({ request, arrives }: Call): Promise<Uint8Array> {
       const [first] = chunks;
       resolve(first !== undefined && chunks.length === 1 ? first : Buffer.concat(chunks));
     });
-    // The client went away in the middle: nobody will read this answer, but nothing was begun either.
+    // The client disconnected mid-body. It will not read this error, and no work has started.
     request.once('error', () => {
       reject(cutShort());
     });
     request.once('close', () => {
-      // Each request closes, and an error costs as much as reading a short body.
+      // Every request emits 'close', and creating an Error costs as much as reading a short body.
       if (hasEnded) return;
       isThere?.();
       reject(cutShort());
@@ -65,12 +68,12 @@ const cutShort = (): Error => badRequest('the request body ended before it was c
 
 const tooLarge = (): Error => entityTooLarge(`Request entity too large: limit is ${bodyBytesMax}`);
 
-/** Content-Type without parameters, lower case; '' when there is none. */
+/** Returns the Content-Type in lower case without parameters, or '' if there is none. */
 export function contentTypeOf(call: Call): string {
   const header = call.request.headers['content-type'];
   if (header === undefined) return '';
   const semicolon = header.indexOf(';');
   const type = (semicolon < 0 ? header : header.slice(0, semicolon)).trim().toLowerCase();
-  // Parameters of no type are no media type at all, and not the absence of one.
+  // Parameters without a type are an invalid media type, not an absent one.
   return type === '' && semicolon >= 0 ? header : type;
 }

@@ -1,5 +1,6 @@
-// Call: one request on its way through the pipeline. Stages fill its fields in order; nothing hangs off
-// node's request object. Reply: what comes back, as data; apiserver/http/response/write-response.ts writes it. Read next: filter-chain.ts.
+// RequestContext holds the state of one request in the filter chain. Filters fill in its fields in
+// order, and nothing is attached to Node's request object. Reply describes a response as data,
+// which `writeReply` then sends.
 import assert from 'node:assert/strict';
 import { TLSSocket } from 'node:tls';
 import type { TokenNotes } from '../auth/authentication/bearer-token.js';
@@ -25,50 +26,55 @@ export type Reply =
       readonly headers?: Headers;
     }
   | {
-      /** A body too big to build in one piece, made as the client reads it. */
+      /** A body that is too large to build at once and is generated as the client reads it. */
       readonly type: 'chunks';
       readonly code: number;
       readonly contentType: string;
       readonly chunks: Iterable<Uint8Array>;
-      /** The same, each chunk good only until the next is asked for; for a writer that waits until it is sent. */
+      /**
+       * The same chunks in a reused buffer, for a writer that waits until each one has been sent.
+       */
       readonly lentChunks?: Iterable<Uint8Array>;
-      /** What the chunks' lengths add up to; absent when only making them tells. */
+      /** The total length of the chunks. Absent if it is unknown until they are generated. */
       readonly length?: number;
     }
   | {
-      /** Open ended; begins with the headers on the wire. */
+      /** An open-ended stream. `start` is called after the headers have been sent. */
       readonly type: 'stream';
       readonly code: number;
       readonly contentType: string;
       readonly start: (output: Output) => void;
     };
 
-/** An open-ended response: bytes go out as they come. */
+/** The writable side of a streaming response. */
 export interface Output {
-  /** False: the client is gone, or has enough until it has `drained`. */
+  /** Returns false if the client has disconnected, or if the caller must wait for `drained`. */
   write(bytes: Uint8Array): boolean;
   end(): void;
-  /** Resolves when the client has read what was written, or is gone. */
+  /** Resolves when the client has read the buffered data or has disconnected. */
   drained(): Promise<void>;
   onClose(task: () => void): void;
 }
 
-/** What the audit log is told of a request while it is worked on. */
+/** Collects the audit data of a request while it is handled. */
 export interface AuditNotes {
   annotate(key: string, value: string): void;
-  /** `value`: what the body says. */
+  /** Records the decoded request body. */
   sent(value: Json): void;
-  /** `object`: finished JSON. */
+  /** Records the response object, as serialized JSON. */
   answered(object: Uint8Array): void;
   answeredList(form: ListForm, page: ListPage): void;
-  /** Instead of an object: of a refusal, or of most deletions. */
+  /** Records a Status response, as returned for errors and most deletes. */
   answeredStatus(status: Status): void;
 }
 
-/** What is done for every request before it is answered: fills the Call, or refuses it by throwing an ApiError. */
+/**
+ * A filter that runs before the handler. It updates the context, or throws an ApiError to reject
+ * the request.
+ */
 export type Stage = (call: Call) => void | Promise<void>;
 
-/** Throws an ApiError where there is no other answer. */
+/** Produces the response, or throws an ApiError. */
 export type Handler = (call: Call) => Promise<Reply>;
 
 export class Call {
@@ -76,35 +82,40 @@ export class Call {
   readonly response: HttpResponse;
   readonly clock: Clock;
   readonly rawPath: string;
-  /** Query without '?'. */
+  /** The query string without the leading '?'. */
   readonly search: string;
-  /** Monotonic. */
+  /** The start time on the monotonic clock. */
   readonly startedAtMs: number;
   readonly auditId: string;
   info: RequestInfo;
-  /** Of the store as it is asked for; undefined: now. */
+  /** The historical store revision that was requested, or undefined for the current state. */
   revision: number | undefined;
-  /** Hears that a body or an answer is on its way, and may give it up for others. Returns what is to be called when it is there. */
+  /**
+   * Reports that the request is waiting for its client to send or read data. APF may call `evict`
+   * to free the seats. Returns a function to call when the wait ends.
+   */
   arrives: ((giveUp: (refusal: () => Error) => void) => () => void) | undefined;
   user: UserInfo = anonymous;
-  /** Who really sent it, when `user` is impersonated. */
+  /** The authenticated user, when `user` is impersonated. */
   impersonator: UserInfo | undefined;
-  /** What it may take; undefined: as long as it likes. */
+  /** The request timeout, or undefined if there is none. */
   allowedMs: number | undefined;
-  /** Its user may do what he asks for; what is refused from now on is refused for other reasons. */
+  /** True once the request is authorized, so that any later rejection has another cause. */
   isAllowed = false;
-  /** Where it belongs among the requests of all; undefined: it has not come that far. */
+  /** The request's APF state. Undefined until it reaches the APF filter. */
   ticket: Ticket | undefined;
   warnings: string[] = [];
-  /** On the token that he came with. */
+  /** Details about the bearer token that authenticated the request. */
   tokenNotes: TokenNotes | undefined;
-  /** Of the audit log; undefined: nothing of this request is written down. */
+  /** Undefined if the request is not audited. */
   record: AuditNotes | undefined;
-  /** 0 until the reply is known. */
+  /** The HTTP status code, or 0 until the reply is known. */
   code = 0;
-  /** The path's form is one we serve: its names may label metrics. */
+  /** True if the path matches a served route, so that its segments are safe as metric labels. */
   isServed = false;
-  /** Somebody follows it, or may hold it: the trace tells of each of its steps. */
+  /**
+   * True if the request is observed or may be paused, in which case each of its steps is traced.
+   */
   isTold = false;
   #controller: AbortController | undefined;
   #query: URLSearchParams | undefined;
@@ -125,7 +136,7 @@ export class Call {
     this.startedAtMs = clock.monotonic();
     this.auditId = auditIdOf(request);
     this.info = { type: 'path', verb: this.method.toLowerCase(), path: this.rawPath };
-    // Emitted once; once() would cost a wrapper and a removal.
+    // 'close' is emitted only once, and once() would cost a wrapper and a removal.
     response.on('close', () => {
       this.#finish();
     });
@@ -135,7 +146,7 @@ export class Call {
     return this.request.method ?? 'GET';
   }
 
-  /** The listener serves TLS only. */
+  /** The connection's socket. The listener serves only TLS. */
   get socket(): TLSSocket {
     const { socket } = this.request;
     assert(socket instanceof TLSSocket);
@@ -147,7 +158,7 @@ export class Call {
     return this.#query;
   }
 
-  /** Since the epoch. */
+  /** The arrival time in milliseconds since the Unix epoch. */
   get receivedAtMs(): number {
     return this.clock.now() - (this.clock.monotonic() - this.startedAtMs);
   }
@@ -160,7 +171,10 @@ export class Call {
     return declaredBytes(this.request);
   }
 
-  /** Aborts when the client is gone or the deadline passed. Made on first use: most requests end before anybody asks. */
+  /**
+   * Aborts when the client disconnects or the deadline passes. It is created lazily, because most
+   * requests never need it.
+   */
   get signal(): AbortSignal {
     if (this.#controller === undefined) {
       this.#controller = new AbortController();
@@ -169,10 +183,13 @@ export class Call {
     return this.#controller.signal;
   }
 
-  /** Leaves a client that does not read, or cannot be given the whole answer. */
+  /**
+   * Resets the stream or connection, when the client has stalled or the response cannot be
+   * completed.
+   */
   cut(): void {
     if (this.request.reset) this.request.reset();
-    // Not the response alone: it may be queued behind another of this connection.
+    // Destroy the socket, because the response may be queued behind another on this connection.
     else this.socket.destroy();
   }
 
@@ -184,14 +201,16 @@ export class Call {
     return this.code !== 0;
   }
 
-  /** The first reply counts: the deadline may be faster than whoever works on one. */
+  /**
+   * Sets the reply. The first one wins, because the deadline can fire before the handler finishes.
+   */
   answer(reply: Reply): void {
     if (this.isAnswered) return;
     this.code = reply.code;
     this.#onAnswer?.(reply);
   }
 
-  /** Runs once the reply is known. */
+  /** Runs `task` once the reply is known. */
   onAnswer(task: (reply: Reply) => void): void {
     const earlier = this.#onAnswer;
     this.#onAnswer =
@@ -203,19 +222,21 @@ export class Call {
           };
   }
 
-  /** Runs once the response is written or the client has gone. */
+  /** Runs `task` once the response is written or the client has disconnected. */
   onFinish(task: () => void): void {
-    // The client may leave while a stage waits for something, and a later one comes to ask for this.
+    // The client may have disconnected while an earlier filter was waiting.
     if (this.#isFinished) task();
     else (this.#onFinish ??= []).push(task);
   }
 
-  /** The response is written, or the client has gone. */
+  /** True once the response is written or the client has disconnected. */
   get isFinished(): boolean {
     return this.#isFinished;
   }
 
-  /** From now on something is done for it, which goes on for a while when its client leaves. */
+  /**
+   * Marks the start of handler work, which can continue for a while after the client disconnects.
+   */
   beginWork(): void {
     this.#isAtWork = true;
   }
@@ -225,7 +246,7 @@ export class Call {
     if (this.#isFinished) this.#end();
   }
 
-  /** Runs once nothing is left of it: it is finished, and nobody works on it any more. */
+  /** Runs `task` once the request has finished and its handler work has ended. */
   onOver(task: () => void): void {
     if (this.#isFinished && !this.#isAtWork) task();
     else (this.#onOver ??= []).push(task);
@@ -246,8 +267,11 @@ export class Call {
   }
 }
 
-/** As abort() makes it; one for all, since making it takes a tenth of a creation's time. */
+/**
+ * The default abort reason, shared because constructing one takes a tenth of the time of a create
+ * request.
+ */
 const over = new DOMException('This operation was aborted', 'AbortError');
 
-/** Shared: nobody changes a query, who needs another copies it. */
+/** Shared by all requests without a query. Callers must copy it before modifying it. */
 const noQuery = new URLSearchParams();

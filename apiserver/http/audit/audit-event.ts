@@ -1,8 +1,11 @@
-// What is written down of one request while it is worked on, and the line that comes of it (audit.k8s.io/v1 Event).
+// Collects the audit data of one request and serializes it as an audit.k8s.io/v1 Event.
 import type { Status } from '../../apimachinery/api-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
-import { metadataText, textWithoutManagedFields } from '../../apimachinery/json/metadata-offsets.js';
+import {
+  metadataText,
+  textWithoutManagedFields,
+} from '../../apimachinery/json/metadata-offsets.js';
 import { formatMicroTime } from '../../apimachinery/time.js';
 import { unauthenticatedGroup, type UserInfo } from '../../apimachinery/user-info.js';
 import type { ListPage } from '../../storage/cache/watch-cache-types.js';
@@ -15,15 +18,16 @@ import type { Auditing, AuditStage } from './policy.js';
 import { sourceIps, type Source } from './source-ips.js';
 
 /**
- * More than a body or a stored object may have, and two of them fit what a busy log has left (audit-log.ts). The
- * annotation is the one of kube-apiserver's truncating backend.
+ * Larger than any request body or stored object, while two of them still fit in the queue of a
+ * backlogged AuditLog. Larger objects are omitted and marked with the annotation of
+ * kube-apiserver's truncating backend.
  */
 const bodyBytesMax = 3.5 * 1024 * 1024;
-/** Of texts that anybody may make as long as he likes: the log would soon hold nothing else. */
+/** Limits client-controlled strings, which could otherwise flood the log. */
 const textLengthMax = 1024;
 const truncated = 'audit.k8s.io/truncated';
 
-/** Of a request, whether it came over a socket or not. */
+/** The request fields that an event needs, for both network and loopback requests. */
 export type Audited = Pick<
   Call,
   | 'auditId'
@@ -47,18 +51,20 @@ export class AuditRecord implements AuditNotes {
   #sentName: string | undefined;
   readonly #info: RequestInfo;
 
-  /** `info`: what the request is about. */
   constructor(auditing: Auditing, info: RequestInfo) {
     this.auditing = auditing;
     this.#info = info;
   }
 
-  /** The first word on something counts. */
+  /** Adds an annotation. The first value for a key wins. */
   annotate(key: string, value: string): void {
     this.#annotations[key] ??= value;
   }
 
-  /** As the server understands it: blanks, YAML and fields that there are not hide nothing from who reads the log. */
+  /**
+   * Records the decoded request body, so that whitespace, YAML or unknown fields cannot hide
+   * anything from the log's reader.
+   */
   sent(value: Json): void {
     const { level, omitsManagedFields } = this.auditing;
     this.#sentVersion ??= ofMetadata(value, 'resourceVersion');
@@ -126,7 +132,7 @@ export class AuditRecord implements AuditNotes {
   #eventOf(call: Audited, stage: AuditStage, log: AuditLog): object {
     const sender = call.impersonator ?? call.user;
     const isAnswered = stage !== 'RequestReceived';
-    // Inside an event a Status does not say what it is.
+    // A Status embedded in an Event has no kind or apiVersion.
     const status = { ...this.#status, kind: undefined, apiVersion: undefined };
     return {
       kind: 'Event',
@@ -150,14 +156,18 @@ export class AuditRecord implements AuditNotes {
     };
   }
 
-  /** Whoever creates an object names it in the body alone; a refusal may say its name. */
+  /**
+   * Finds the name of a written object. For a create it is only in the request body, the response
+   * or the error.
+   */
   #written(info: RequestInfo): Written {
     const writes = info.verb === 'create' || info.verb === 'update';
     if (info.type === 'path' || info.subresource !== '' || !writes) return {};
     const resourceVersion = this.#sentVersion ?? '';
     if (this.#answer === undefined)
       return { name: this.#status?.details?.name ?? this.#sentName, resourceVersion };
-    const { name, uid } = JSON.parse(metadataText(this.#answer)) as Written; // as: what every object's metadata has
+    // Safe because stored metadata has these fields.
+    const { name, uid } = JSON.parse(metadataText(this.#answer)) as Written;
     return { name, uid, resourceVersion };
   }
 }
@@ -165,24 +175,27 @@ export class AuditRecord implements AuditNotes {
 interface Written {
   readonly name?: string | undefined;
   readonly uid?: string | undefined;
-  /** The one that the client changed. */
+  /** The resourceVersion that the client sent. */
   readonly resourceVersion?: string;
 }
 
-/** Nobody has checked it yet. */
+/** Reads a metadata field from a body that has not been validated yet. */
 function ofMetadata(value: Json, member: string): string | undefined {
   const metadata = isJsonObject(value) ? value['metadata'] : undefined;
   const text = isJsonObject(metadata) ? metadata[member] : undefined;
   return typeof text === 'string' ? shortened(text) : undefined;
 }
 
-/** What is sent may be a patch or options, too, without metadata. */
+/** The body may also be a patch or an options object, without metadata. */
 function withoutManagedFields(value: Json): Json {
   if (!isJsonObject(value) || !isJsonObject(value['metadata'])) return value;
   return { ...value, metadata: { ...value['metadata'], managedFields: undefined } };
 }
 
-/** What is asked for stands in several texts, and Node takes 60 KB of it. Until somebody may do it, it does not matter how it ends. */
+/**
+ * Returns true for a long URL in an unauthorized or anonymous request, whose event is truncated.
+ * The URL is repeated in several fields, and Node.js accepts up to 60 KB of it.
+ */
 const isLongForNothing = ({ request, isAllowed, user }: Audited): boolean =>
   (request.url ?? '').length > textLengthMax &&
   (!isAllowed || user.groups.includes(unauthenticatedGroup));
@@ -200,7 +213,7 @@ const userOf = ({ name, uid, groups, extra }: UserInfo): object => ({
   ...(Object.keys(extra).length === 0 ? {} : { extra }),
 });
 
-/** What let the sender act as this user, where he may for single actions. */
+/** Records the constraint that allowed a constrained impersonation. */
 const metadataOf = ({ impersonation }: UserInfo): object =>
   impersonation === undefined
     ? {}

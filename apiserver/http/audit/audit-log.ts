@@ -1,10 +1,13 @@
-// AuditLog: where the lines go. Those that cannot be written in time are dropped and counted: an audit log must not be able
-// to stop the server.
+// Writes audit events to a stream. Events that cannot be written in time are dropped and counted,
+// so that the audit log cannot stall the server.
 import type { Writable } from 'node:stream';
 import type { AuditPolicy } from './policy.js';
 
 const queueBytesMax = 16 * 1024 * 1024;
-/** While more than half of that waits, lines hold no long objects: who reads a few large ones at once is not to hide what he does beside. */
+/**
+ * Above this backlog, events omit large objects. Otherwise a client could read a few large objects
+ * at once to get the events of its other requests dropped.
+ */
 const busyBytes = queueBytesMax / 2;
 const shortLength = 8 * 1024;
 
@@ -19,18 +22,23 @@ export class AuditLog {
   constructor(sink: Writable, policy: AuditPolicy) {
     this.#sink = sink;
     this.policy = policy;
-    // A full disk shows up here; the count of dropped lines tells.
+    // Write errors, such as a full disk, are reported through the count of dropped events.
     sink.on('error', () => {
       this.dropped++;
     });
   }
 
-  /** Characters of objects that a line may hold now. */
+  /**
+   * The number of characters of request and response objects that an event may currently include.
+   */
   get room(): number {
     return this.#sink.writableLength > busyBytes ? shortLength : Infinity;
   }
 
-  /** Readers put lines in order by it, and the clock knows milliseconds only: the microseconds count the lines of one. */
+  /**
+   * Formats a timestamp. Readers sort events by it and the clock has millisecond resolution, so the
+   * microseconds number the events within a millisecond.
+   */
   stamp(nowMs: number): string {
     const ms = Math.floor(nowMs);
     this.#stampedInIt = ms === this.#stampedMs ? Math.min(this.#stampedInIt + 1, 999) : 0;
@@ -44,7 +52,7 @@ export class AuditLog {
     else this.#sink.write(line);
   }
 
-  /** `work` ends with a line, and no listener waits for it when the server stops. */
+  /** Tracks work that ends by writing an event and that no listener waits for at shutdown. */
   async expect<T>(work: Promise<T>): Promise<T> {
     this.#open.add(work);
     try {
@@ -54,7 +62,7 @@ export class AuditLog {
     }
   }
 
-  /** When all that is expected now has come. */
+  /** Resolves when all currently tracked work has settled. */
   settled(): Promise<unknown> {
     return Promise.allSettled(this.#open);
   }

@@ -1,5 +1,5 @@
-// Writes of callers in this process, in the audit log: in a real cluster the controllers are clients like any other, and without
-// them nobody could tell who has deleted a Pod. What they read is not written down.
+// Audits the writes of in-process clients. In a real cluster, controllers are ordinary API clients,
+// and without their events the log could not show what deleted a Pod. Their reads are not audited.
 import { randomUUID } from 'node:crypto';
 import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import type { Witness } from '../../rest/rest-deps.js';
@@ -51,7 +51,7 @@ async function audited(
 
 const ownSocket = { remoteAddress: '127.0.0.1' };
 
-/** As if it had come over HTTPS. */
+/** Builds the RequestInfo that the call would have had over HTTPS. */
 function infoOf(call: RestCall): ResourceInfo {
   const { verb, resource, namespace = '', name = '', subresource = '' } = call;
   const { group, version, plural } = resource;

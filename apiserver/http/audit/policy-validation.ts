@@ -1,6 +1,12 @@
-// What an audit policy may not say, in kube-apiserver's words: a rule that fits nothing, or more than was meant, leaves no trace of it.
+// Validates an audit policy with kube-apiserver's error messages. Without validation, a rule that
+// matches nothing or too much would go unnoticed.
 import { children, text, texts } from '../../kinds/validation/field-accessors.js';
-import { invalid, required, unsupported, type FieldError } from '../../apimachinery/validation/field-error.js';
+import {
+  invalid,
+  required,
+  unsupported,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import type { JsonObject } from '../../apimachinery/kube-object.js';
 import { isDns1123Subdomain } from '../../apimachinery/validation/names.js';
 

@@ -1,4 +1,5 @@
-// An audit policy (audit.k8s.io/v1): the first rule that fits a request says how much of it is written down.
+// Parses and evaluates an audit policy (audit.k8s.io/v1). The first matching rule sets a request's
+// audit level.
 import { children, flag, text, texts } from '../../kinds/validation/field-accessors.js';
 import { struct, unknownFields, type Shape } from '../../apimachinery/config-file.js';
 import { linesOf } from '../../apimachinery/validation/field-error.js';
@@ -21,7 +22,7 @@ export type AuditPolicy = (user: UserInfo, info: RequestInfo) => Auditing;
 
 const nothing: Auditing = { level: 'None', omitted: [], omitsManagedFields: false };
 
-/** What is secret stays so; of everything else one wants to see what was sent and answered. */
+/** Logs only metadata for sensitive resources, and request and response bodies for all others. */
 export const defaultPolicy: JsonObject = {
   omitStages: ['RequestReceived'],
   rules: [
@@ -54,7 +55,10 @@ const shape = struct('Policy', {
   },
 });
 
-/** Throws an Error that says what is wrong. `tell`: of fields that there are not; the rest counts, as with kube-apiserver. */
+/**
+ * Throws if the policy is invalid. Unknown fields are passed to `onUnknownFields` and otherwise
+ * ignored, as in kube-apiserver.
+ */
 export function parseAuditPolicy(
   source: string,
   tell: (mistakes: readonly string[]) => void = () => undefined,
@@ -66,7 +70,7 @@ export function parseAuditPolicy(
     policy['apiVersion'] !== 'audit.k8s.io/v1'
   )
     throw new Error('expected a Policy of audit.k8s.io/v1');
-  if (children(policy, 'rules').length === 0) throw new Error('it has no rules');
+  if (children(policy, 'rules').length === 0) throw new Error('the policy has no rules');
   const mistakes = unknownFields(policy, shape);
   if (mistakes.length > 0) tell(mistakes);
   const faults = policyFaults(policy);
@@ -94,7 +98,7 @@ function stagesOf(parent: JsonObject): readonly AuditStage[] {
 
 type Test = (user: UserInfo, info: RequestInfo) => boolean;
 
-/** Absent lists fit everything. */
+/** Compiles a rule. An absent list matches everything. */
 function testOf(rule: JsonObject): Test {
   const [users, groups, verbs] = ['users', 'userGroups', 'verbs'].map((field) =>
     texts(rule, field),
@@ -123,7 +127,10 @@ function subjectOf(rule: JsonObject): (info: RequestInfo) => boolean {
     );
 }
 
-/** `pods` is the Pod alone, `pods/log` its log, `pods/*` the Pod and all below it, `*` + `/status` that of all kinds. */
+/**
+ * `pods` matches the resource only, `pods/log` one subresource, and `pods/*` the resource and all
+ * its subresources. A `*` before `/status` matches that subresource of every resource.
+ */
 function isMeant(row: JsonObject, info: RequestInfo): boolean {
   const group = text(row, 'group');
   if (info.type !== 'resource' || (group !== '*' && group !== info.group)) return false;

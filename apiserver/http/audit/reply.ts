@@ -1,4 +1,5 @@
-// What the audit log is told of an answer. Of lists only those that a deletion of many gives: they alone say what has gone.
+// Records a response for the audit log. Lists are recorded only for deletecollection, where they
+// are the only record of what was deleted.
 import type { RestCall, RestReply } from '../../rest/rest-request.js';
 import { listFormOf } from '../response/list-body.js';
 import type { AuditNotes } from '../request-context.js';

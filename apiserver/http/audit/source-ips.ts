@@ -1,5 +1,5 @@
-// Where a request comes from, as the audit log says it: first what proxies tell of those behind them, last who holds the connection.
-// Only that one cannot be made up.
+// Builds the sourceIPs of an audit event: the addresses in proxy headers, then the peer address.
+// Only the peer address cannot be spoofed.
 import { isIP } from 'node:net';
 import type { HttpRequest } from '../transport/types.js';
 
@@ -16,16 +16,19 @@ export function sourceIps({ headers, socket }: Source): readonly string[] {
   return ips;
 }
 
-/** A listener for both families has those of IPv4 as `::ffff:192.0.2.1`. */
+/** A dual-stack listener reports IPv4 addresses as `::ffff:192.0.2.1`. */
 const mapped = /^::ffff:(?=\d+\.)/i;
 
-/** No chain of proxies is as long, and to look at each of thousands takes longer than the request. What the nearest say stands last. */
+/**
+ * No real proxy chain is this long, and checking thousands of addresses costs more than the
+ * request. The end of the list is kept, because it comes from the nearest proxies.
+ */
 const listLengthMax = 4_096;
 
 function ipsIn(list: string | string[] = ''): string[] {
   const text = String(list);
   const ips = text.slice(-listLengthMax).split(',');
-  // The first may be the end of another one.
+  // The first entry may have been cut.
   if (text.length > listLengthMax) ips.shift();
   return ips.map((ip) => ip.trim().replace(mapped, '')).filter((ip) => isIP(ip) !== 0);
 }

@@ -1,12 +1,17 @@
-// Discovery: which groups, versions and resources there are. Each document is made once per generation of the
-// catalog and sent as bytes. Field order and sorting are interface: clients and their tests compare text.
+// Serves API discovery. Each document is serialized once per generation of the resource catalog.
+// Field order and sorting are part of the interface, because clients and their tests compare the
+// text.
 import { createHash } from 'node:crypto';
 import { apiVersionOf, parseApiVersion, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Catalog } from '../../kinds/resource-registry.js';
 import type { Resource, Subresource } from '../../kinds/resource.js';
 import { bodyOf } from '../../schema/protobuf/encode.js';
 import { protobufMediaType } from '../../schema/protobuf/descriptors.js';
-import { CachedDocument, type DocumentReply, type DocumentRequest } from '../response/cached-document.js';
+import {
+  CachedDocument,
+  type DocumentReply,
+  type DocumentRequest,
+} from '../response/cached-document.js';
 import { encodeJson } from '../response/protobuf-cache.js';
 import { clausesOf, negotiateStatus, type Format } from '../response/negotiate.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
@@ -16,22 +21,22 @@ type AggregatedVersion = 'v2' | 'v2beta1';
 const json = 'application/json';
 const encoder = new TextEncoder();
 
-/** Pages below /api and /apis that name no resource. */
+/** Serves the discovery documents under /api and /apis. */
 export class Discovery {
   readonly #catalog: Catalog;
   readonly #serverAddress: string;
   #generation = -1;
   #documents = new Map<string, CachedDocument | undefined>();
 
-  /** `serverAddress` is host:port, for clients that look for the server's own address in /api. */
+  /** `serverAddress` is the host:port advertised in /api. */
   constructor(catalog: Catalog, serverAddress: string) {
     this.#catalog = catalog;
     this.#serverAddress = serverAddress;
   }
 
   /**
-   * `path` is one of /api, /api/v1, /apis, /apis/G, /apis/G/V, with or without a slash at the end. Undefined:
-   * no such page (404).
+   * Serves /api, /api/v1, /apis, /apis/GROUP or /apis/GROUP/VERSION, with or without a trailing
+   * slash. Returns undefined if the document does not exist.
    */
   answer(path: string, request: DocumentRequest): DocumentReply | undefined {
     if (this.#generation !== this.#catalog.generation) {
@@ -54,7 +59,7 @@ export class Discovery {
     const known = this.#documents.get(key);
     if (known !== undefined) return known;
     const made = make();
-    // Pages that do not exist are not remembered: their names are the client's choice, without end.
+    // Misses are not cached, because clients can request unlimited distinct paths.
     if (made !== undefined) this.#documents.set(key, made);
     return made;
   }
@@ -114,7 +119,7 @@ export class Discovery {
     ]);
     return {
       kind: 'APIResourceList',
-      // The core group's page is older than this field, and stays without it.
+      // The core group's document predates the apiVersion field and still omits it.
       ...(group === '' ? {} : { apiVersion: 'v1' }),
       groupVersion: apiVersionOf(group, version),
       resources,
@@ -141,7 +146,7 @@ export class Discovery {
         metadata: {},
         items,
       }),
-      // Clients tell by these parameters which document they got.
+      // Clients use these parameters to recognize aggregated discovery.
       `${json};g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
     );
   }
@@ -149,7 +154,10 @@ export class Discovery {
 
 const encode = (value: JsonObject): Uint8Array => encoder.encode(`${JSON.stringify(value)}\n`);
 
-/** The aggregated form a client likes best, unless it likes plain JSON better. */
+/**
+ * Returns the client's preferred aggregated discovery version, or undefined if it prefers plain
+ * JSON.
+ */
 function aggregatedVersion(accept: string | undefined): AggregatedVersion | undefined {
   if (accept?.includes('apidiscovery.k8s.io') !== true) return undefined;
   for (const { type, subtype, parameters } of clausesOf(accept)) {
@@ -169,7 +177,7 @@ function groupOf(name: string, versions: readonly string[]): JsonObject {
   return { name, versions: all, preferredVersion: all[0] };
 }
 
-/** By name; those of custom resources always as /status, /scale. */
+/** Sorts subresources by name, except that custom resources always list /status before /scale. */
 const subresourcesOf = ({ subresources, isCustom }: Resource): readonly Subresource[] => {
   const all = Object.values(subresources);
   return isCustom === true ? all : all.sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -177,7 +185,7 @@ const subresourcesOf = ({ subresources, isCustom }: Resource): readonly Subresou
 
 const writes: ReadonlySet<string> = new Set(['create', 'patch', 'update']);
 
-/** While its definition is being deleted, a custom resource is there to be read and removed. */
+/** While its CRD is terminating, a custom resource can only be read and deleted. */
 const verbsOf = ({ verbs, definition }: Resource): string[] => {
   const isGoing = definition?.()?.isTerminating === true;
   return (isGoing ? verbs.filter((verb) => !writes.has(verb)) : [...verbs]).sort();
@@ -226,7 +234,7 @@ function aggregatedEntry(row: Resource): JsonObject {
   };
 }
 
-/** A connection is opened with GET or POST; a proxy passes every method on. */
+/** Connect subresources accept GET and POST, except `proxy`, which forwards every method. */
 const connectVerbs: Readonly<Record<string, readonly string[]>> = {
   proxy: ['create', 'delete', 'get', 'patch', 'update'],
 };
@@ -234,7 +242,9 @@ const connectVerbs: Readonly<Record<string, readonly string[]>> = {
 const subresourceVerbs = (name: string, verbs: Subresource['verbs']): string[] =>
   verbs[0] === 'connect' ? [...(connectVerbs[name] ?? ['create', 'get'])] : [...verbs].sort();
 
-/** Changes when the stored form does: first 8 bytes of SHA-256 of `group/version/kind`, base64. */
+/**
+ * Computes storageVersionHash: the first 8 bytes of the SHA-256 of `group/version/kind`, in base64.
+ */
 function storageVersionHash({ storage }: Resource): string {
   const { group, version } = parseApiVersion(storage.apiVersion);
   const digest = createHash('sha256').update(`${group}/${version}/${storage.kind}`).digest();

@@ -1,5 +1,6 @@
-// Routes of everything that is neither a resource nor asked for at once: the list of paths, metrics, OpenAPI, the store's inspection.
-// What they need is loaded a moment after the start (apiserver/server/serving/preload-modules.ts), or when somebody asks before.
+// Routes for the non-resource endpoints that are not needed at startup: the path index, metrics,
+// OpenAPI and store inspection. Their modules load shortly after startup, or on the first request
+// if that comes earlier.
 import type { Call, Reply } from '../request-context.js';
 import { refusal } from '../../auth/authorization/authorizer.js';
 import { isAdministrator } from '../../auth/authorization/impersonation.js';
@@ -23,14 +24,14 @@ export interface AppParts {
   readonly openapiV3: (call: Call) => Reply | undefined | Promise<Reply | undefined>;
   readonly openid: OpenIdParts;
   readonly metrics: MetricsParts;
-  /** What happens in the next seconds, as a file. */
+  /** Records the next few seconds and returns the trace as a file. */
   readonly debugTrace: (call: Call) => Promise<Reply>;
   readonly changes: ChangesParts;
   readonly fairness: Fairness;
   readonly store: KeyValueStore;
-  /** Path below which the API's keys are. */
+  /** The storage prefix of the API's keys. */
   readonly keyRoot: string;
-  /** Paths of groups and group versions, for the list at /. */
+  /** Returns the paths of all groups and group versions, for the index at `/`. */
   readonly apiPaths: () => readonly string[];
 }
 
@@ -47,7 +48,7 @@ export function createApp(parts: AppParts): AppHandler {
 
 const below = '/*';
 
-/** A slash at the end does no harm. */
+/** Ignores a trailing slash. */
 const withoutEnd = (path: string): string =>
   path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
 
@@ -57,7 +58,7 @@ function isAt(path: string, route: string): boolean {
   return path === top || path.startsWith(`${top}/`);
 }
 
-/** A page is a row here: the list of paths names it, too. */
+/** The route table, which also feeds the path index. */
 const pages: Readonly<Record<string, (parts: AppParts) => RouteHandler>> = {
   '/': (parts) => (call) => pathList(call, parts),
   '/.well-known/openid-configuration':
@@ -78,7 +79,7 @@ const pages: Readonly<Record<string, (parts: AppParts) => RouteHandler>> = {
       const { user, info } = call;
       if (await isAdministrator(changes.authorizer, user)) return debugTrace(call);
       const asked = { user, verb: info.verb, resource: undefined, path: info.path };
-      throw refusal(asked, { reason: 'only administrators see what others do' });
+      throw refusal(asked, { reason: "only administrators can trace other users' requests" });
     },
   '/inspect/v1/keys':
     ({ store, keyRoot, changes }) =>
@@ -100,10 +101,13 @@ const pages: Readonly<Record<string, (parts: AppParts) => RouteHandler>> = {
       (await openapiV3(call)) ?? noSuchPage(),
 };
 
-/** By core-routes.ts. */
+/** Paths that the core routes serve. */
 const answeredBefore = ['/api', '/apis', '/healthz', '/livez', '/readyz', '/version'];
 
-/** As kube-apiserver's index; whoever may not see that does not get it with a 404 either. */
+/**
+ * Serves the path index, like kube-apiserver. It is not included in 404 responses, which users
+ * without access to the index could read.
+ */
 function pathList(call: Call, { apiPaths }: AppParts): Reply {
   const [, ...named] = Object.keys(pages).map((path) => path.replace(below, ''));
   const paths = new Set([...answeredBefore, ...apiPaths(), ...named]);

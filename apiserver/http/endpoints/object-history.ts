@@ -1,5 +1,7 @@
-// /inspect/v1/changes?of=/api/v1/namespaces/default/pods/web: what became of one object, for who may read it: one JSON object a line.
-// First how far back that reaches and what there was then, then each change, oldest first, with who made it where this server knows.
+// Serves an object's history as JSON lines to users who can read the object, for example
+// /inspect/v1/changes?of=/api/v1/namespaces/default/pods/web. The first line has the oldest
+// retained revision and the object at that revision. Each change follows, oldest first, with its
+// author if this server knows it.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { demandAlso } from '../../auth/authorization/impersonation.js';
 import { ApiError, badRequest, noSuchResource } from '../../apimachinery/api-error.js';
@@ -97,7 +99,8 @@ async function tell({ output, place, first, status, oldest, deps, timeline }: To
     }
     await write({ ended: true });
   } catch (error) {
-    // Without a last line the reader knows that this is not all: the history went, or the store did.
+    // Compaction or a store failure interrupted the history. The missing `ended` line tells the
+    // client that it is incomplete.
     if (error instanceof ApiError)
       output.write(encoder.encode(`${JSON.stringify({ failure: error.message })}\n`));
   } finally {

@@ -1,5 +1,6 @@
-// What FlowSchemas and PriorityLevelConfigurations say, worked out: each level's part of all seats, and which schemas lead to a level that
-// there is. The mandatory ones count as the server has them while their objects are not there (KEP-1040).
+// Resolves FlowSchemas and PriorityLevelConfigurations into each level's seat limits and the
+// schemas whose level exists. Missing mandatory objects are replaced by their built-in defaults
+// (KEP-1040).
 import { child, integer, optionalInteger, text } from '../../kinds/validation/field-accessors.js';
 import { mandatory } from '../../kinds/flowcontrol/bootstrap-config.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
@@ -10,17 +11,20 @@ import type { LevelPlan } from './priority-level-config.js';
 
 export interface Plan {
   readonly levels: readonly LevelPlan[];
-  /** In the order in which they are asked. */
+  /** In matching order. */
   readonly schemas: readonly FlowSchema[];
 }
 
-/** Both kinds. */
+/** The PriorityLevelConfigurations and FlowSchemas of a cluster. */
 export interface FlowObjects {
   readonly levels: readonly KubeObject[];
   readonly schemas: readonly FlowSchema[];
 }
 
-/** `standing`: without uids, each used where no object has its name. */
+/**
+ * `bootstrap` holds the built-in objects, which have no UIDs. A stored object of the same name
+ * overrides one.
+ */
 export function planOf(seats: number, found: FlowObjects, standing: FlowObjects): Plan {
   const levels = withStanding(found.levels, standing.levels, ({ metadata }) => metadata.name);
   const sum = levels.reduce((all, level) => all + sharesOf(level), 0);
@@ -30,7 +34,10 @@ export function planOf(seats: number, found: FlowObjects, standing: FlowObjects)
   return { levels: plans, schemas: schemas.filter(({ level }) => names.has(level)).sort(inOrder) };
 }
 
-/** Once objects are known, of the standing ones only those count that no request can do without. */
+/**
+ * Uses all bootstrap objects until stored ones are known, and after that only missing mandatory
+ * ones.
+ */
 function withStanding<T>(
   found: readonly T[],
   standing: readonly T[],
@@ -44,7 +51,10 @@ function withStanding<T>(
   return [...found, ...lacking];
 }
 
-/** Without priority and fairness: so many that read, so many that write, and administrators. */
+/**
+ * The configuration without APF: max-in-flight limits for read-only and mutating requests, with
+ * system:masters exempt.
+ */
 export function simplePlan(readingMax: number, writingMax: number): Plan {
   const shape = { queues: 0, handSize: 0, queueLengthMax: 0 };
   const limited = (name: string, max: number): LevelPlan => ({
@@ -67,7 +77,7 @@ export function simplePlan(readingMax: number, writingMax: number): Plan {
 
 const isExempt = (level: KubeObject): boolean => text(level, 'spec', 'type') === 'Exempt';
 
-/** Limited or exempt, the two fields have the same names. */
+/** The `exempt` and `limited` sections use the same names for their two common fields. */
 const termsOf = (level: KubeObject) => child(level, 'spec', isExempt(level) ? 'exempt' : 'limited');
 
 const sharesOf = (level: KubeObject): number => integer(termsOf(level), 'nominalConcurrencyShares');
@@ -91,7 +101,7 @@ function planLevel(level: KubeObject, seats: number, sharesSum: number): LevelPl
     },
     shape: {
       queues: integer(queuing, 'queues'),
-      // More is refused today; an older server may have let it in.
+      // Validation now rejects larger values, but an older server may have stored one.
       handSize: Math.min(integer(queuing, 'handSize'), handMax),
       queueLengthMax: integer(queuing, 'queueLengthLimit'),
     },

@@ -1,6 +1,7 @@
-// Priority and fairness (KEP-1040): every request belongs to a flow schema, which leads to a priority level with seats of its own, so that
-// one client with many requests takes none from the others. Read next: priority-level.ts (who goes next), seat-pool.ts (who may have how
-// many). Without it (--enable-priority-and-fairness=false) there are two levels, for reading and for writing.
+// API Priority and Fairness (APF, KEP-1040). Each request matches a FlowSchema, which assigns it to
+// a priority level with its own seats, so that one busy client cannot starve the others. With
+// --enable-priority-and-fairness=false, there are just two limited levels, for read-only and
+// mutating requests.
 import assert from 'node:assert/strict';
 import type { Catalog } from '../../kinds/resource-registry.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
@@ -22,10 +23,10 @@ export interface FairnessParts {
   readonly readingMax: number;
   readonly writingMax: number;
   readonly isFair: boolean;
-  /** What every cluster has: it counts until the objects are known. */
+  /** The built-in objects, which apply until the stored ones have been loaded. */
   readonly standing: readonly KubeObject[];
   readonly known: Known;
-  /** Requests that have seats, but wait for programs elsewhere. */
+  /** Returns the number of requests that hold seats while waiting for a webhook. */
   readonly away: () => number;
 }
 
@@ -35,7 +36,7 @@ export interface Followed {
   readonly signal: AbortSignal;
 }
 
-/** A schema, where it leads to, and those who have come by it. */
+/** A FlowSchema with its priority level, counters and cached flows. */
 interface Way {
   readonly schema: FlowSchema;
   readonly level: Level;
@@ -43,9 +44,12 @@ interface Way {
   readonly flows: Map<string, Flow>;
 }
 
-/** A way remembers so many users, or namespaces. */
+/** The maximum number of flows (users or namespaces) cached per route. */
 const flowsMax = 1000;
-/** Seats of those who are away count as free, up to so many times those of writes. */
+/**
+ * Seats of requests that wait for webhooks count as free, up to this multiple of the mutating
+ * limit.
+ */
 const awayMax = 4;
 const group = 'flowcontrol.apiserver.k8s.io';
 
@@ -58,7 +62,7 @@ export class Fairness {
   readonly #standing: FlowObjects;
   #levels: readonly Level[] = [];
   #ways: readonly Way[] = [];
-  /** Objects that have changed since the plan was made; undefined: it is up to date. */
+  /** Returns the changed objects. Undefined if the configuration is up to date. */
   #changed: (() => FlowObjects) | undefined;
 
   constructor(parts: FairnessParts) {
@@ -85,12 +89,12 @@ export class Fairness {
     return this.#ways.map(({ counts }) => counts);
   }
 
-  /** Running and waiting. */
+  /** All executing and queued requests. */
   get open(): readonly Ticket[] {
     return this.#open.items();
   }
 
-  /** From when they are known, the cluster's objects count. */
+  /** Watches the stored APF objects and applies them once both informers have synced. */
   follow({ catalog, caches, signal }: Followed): void {
     if (!this.#parts.isFair) return;
     const levels = new Map<string, KubeObject>();
@@ -123,13 +127,16 @@ export class Fairness {
     });
   }
 
-  /** Finds the request's place. It may be refused: then the ticket is over. */
+  /**
+   * Classifies a request, then starts, queues or rejects it. A rejected ticket has the state
+   * 'over'.
+   */
   enter(asked: Asked, nowMs: number): Ticket {
     if (this.#changed !== undefined) this.#update(this.#changed(), nowMs);
     const { info } = asked;
     let { user } = asked;
     let way = this.#wayOf(user, info);
-    // Who acts as another for single actions is not free of all limits by that.
+    // Constrained impersonation of an exempt user does not make the impersonating user exempt.
     if (way.level.isExempt && user.impersonation !== undefined) {
       user = user.impersonation.sender;
       way = this.#wayOf(user, info);
@@ -138,19 +145,22 @@ export class Fairness {
     const seats = level.isExempt ? 1 : this.#seatsOf(asked, level);
     const ticket = level.enter(flowOf(way, user, info), seats, asked, nowMs);
     if (ticket.state !== 'over') ticket.slot = this.#open.add(ticket);
-    // Others may have come to wait who can begin by now.
+    // Other queued requests may be able to start by now.
     if (level.waiting > 0) level.dispatch(nowMs);
     return ticket;
   }
 
-  /** Where nobody waits for seats, a body of unknown length takes one: most are short, and the others would be refused at once. */
+  /**
+   * Without APF there are no queues, so a body of unknown length takes one seat. Most such bodies
+   * are short, and a larger estimate would get other requests rejected immediately.
+   */
   #seatsOf({ info, search, bodyBytes }: Asked, { limits }: Level): number {
     const { isFair, known } = this.#parts;
     const sent = isFair ? bodyBytes : (bodyBytes ?? 0);
     return seatsOf({ info, search, bodyBytes: sent }, limits.nominal, known);
   }
 
-  /** When the request has ended; also when it has waited too long, or its client has gone. Again: nothing happens. */
+  /** Releases a request that has finished, timed out in its queue or been cancelled. Idempotent. */
   leave(ticket: Ticket, nowMs: number, why: 'time-out' | 'cancelled' = 'cancelled'): void {
     if (ticket.state === 'over') return;
     this.#open.delete(ticket.slot);
@@ -164,7 +174,9 @@ export class Fairness {
     this.dispatch(nowMs);
   }
 
-  /** Begins what there are seats for. Levels that have less than their share come first. */
+  /**
+   * Starts the queued requests for which seats are free. Levels below their nominal share go first.
+   */
   dispatch(nowMs: number): void {
     const waiting = this.#levels.filter((level) => level.waiting > 0);
     if (waiting.length === 0) return;
@@ -172,11 +184,11 @@ export class Fairness {
     for (const level of waiting) level.dispatch(nowMs);
   }
 
-  /** What no schema is for goes where the last one leads to: to catch-all. */
+  /** A request that matches no schema uses the last one, which is catch-all. */
   #wayOf(user: UserInfo, info: RequestInfo): Way {
     for (const way of this.#ways) if (way.schema.matches(user, info)) return way;
     const last = this.#ways.at(-1);
-    assert(last !== undefined, 'there is always a way');
+    assert(last !== undefined, 'at least one FlowSchema is configured');
     return last;
   }
 

@@ -1,15 +1,15 @@
-// Counts: what became of the requests of one flow schema in one priority level. Plain numbers, since every request counts here;
-// metrics.ts prints them.
+// APF counters for one FlowSchema and priority level. They are plain numbers, because every request
+// updates them.
 
 export type Refusal = 'queue-full' | 'concurrency-limit' | 'time-out' | 'cancelled';
 
-/** Upper bounds in seconds, as kube-apiserver's. */
+/** Histogram bucket bounds in seconds, the same as kube-apiserver's. */
 export const timeBuckets = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30];
 
 export class Times {
   count = 0;
   sumSeconds = 0;
-  /** Not cumulative; one more than there are bounds. */
+  /** Non-cumulative counts, with one extra bucket for +Inf. */
   readonly buckets: number[] = new Array<number>(timeBuckets.length + 1).fill(0);
 
   add(ms: number): void {

@@ -1,5 +1,5 @@
-// /debug/api_priority_and_fairness/: what the priority levels, their queues and all requests are at, as tables for people, with
-// kube-apiserver's columns.
+// Serves /debug/api_priority_and_fairness/: plain-text tables of priority levels, queues and
+// requests, with kube-apiserver's columns.
 import { formatTime } from '../../apimachinery/time.js';
 import { textReply } from '../response/text-reply.js';
 import type { Call, Reply } from '../request-context.js';
@@ -41,7 +41,7 @@ const queueColumns: Columns<readonly [Level, Queue]> = {
   NextDispatchR: ([, { clockMs }]) => `${(clockMs / 1000).toFixed(8)}ss`,
 };
 
-/** `at`: a moment by the call's monotonic clock, as people read it. */
+/** `formatAt` formats a monotonic timestamp as wall-clock time. */
 const requestColumns = (at: (ms: number) => string): Columns<Ticket> => ({
   PriorityLevelName: ({ level }) => level.name,
   FlowSchemaName: ({ flow }) => flow.schema.name,
@@ -59,7 +59,7 @@ const detailColumns: Columns<Ticket> = {
   APIPath: ({ asked }) => asked.info.path,
 };
 
-/** Undefined: no such dump. */
+/** Returns undefined if the path names no dump. */
 export function dumpReply(call: Call, fairness: Fairness): Reply | undefined {
   const { clock, info, query } = call;
   const at = (ms: number): string => formatTime(clock.now() - (clock.monotonic() - ms));
@@ -67,7 +67,7 @@ export function dumpReply(call: Call, fairness: Fairness): Reply | undefined {
     case 'dump_priority_levels':
       return textReply(200, table(levelColumns(fairness), fairness.levels));
     case 'dump_queues': {
-      // Those that nobody has used yet are all alike.
+      // Queues that have never been used are omitted, because they are all identical.
       const queues = fairness.levels.flatMap((level) =>
         level.queues.map((queue) => [level, queue] as const),
       );
@@ -82,7 +82,7 @@ export function dumpReply(call: Call, fairness: Fairness): Reply | undefined {
   }
 }
 
-/** Each column as wide as what is in it. */
+/** Formats a table, padding each column to its widest cell. */
 function table<T>(columns: Columns<T>, rows: readonly T[]): string {
   const names = Object.keys(columns);
   const cells = [

@@ -1,5 +1,5 @@
-// FlowSchema: which requests it is for, out of the object of this name (KEP-1040), in a form that is quick to ask. Every request asks
-// one after the other until it is matched.
+// Compiles a FlowSchema (KEP-1040) into fast predicates. Every request is tested against the
+// schemas in order until one matches.
 import { children, flag, integer, text, texts } from '../../kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { UserInfo } from '../../apimachinery/user-info.js';
@@ -7,23 +7,23 @@ import type { PathInfo, RequestInfo, ResourceInfo } from '../filters/request-inf
 
 type Test<T> = (value: T) => boolean;
 
-/** Who asks, and for what. */
+/** The request attributes that APF uses for classification and work estimation. */
 export interface Asked {
   readonly user: UserInfo;
   readonly info: RequestInfo;
-  /** Query without '?'. */
+  /** The query string without the leading '?'. */
   readonly search: string;
-  /** Of its body; undefined: it does not say. */
+  /** The declared body size, or undefined if it is unknown. */
   readonly bodyBytes: number | undefined;
 }
 
 export interface FlowSchema {
   readonly name: string;
-  /** Undefined: the object is not there, the server only goes by it. */
+  /** Undefined for a built-in default that is not stored. */
   readonly uid: string | undefined;
   readonly level: string;
   readonly precedence: number;
-  /** What tells its flows apart. */
+  /** Returns the flow distinguisher of a request. */
   readonly distinguish: (user: UserInfo, info: RequestInfo) => string;
   readonly matches: (user: UserInfo, info: RequestInfo) => boolean;
 }
@@ -53,7 +53,7 @@ const distinguishers: Readonly<Record<string, FlowSchema['distinguish']>> = {
   ByNamespace: (_user, info) => (info.type === 'resource' ? info.namespace : ''),
 };
 
-/** The order in which they are asked. */
+/** Compares schemas by matchingPrecedence, then by name. */
 export const inOrder = (a: FlowSchema, b: FlowSchema): number =>
   a.precedence - b.precedence || (a.name < b.name ? -1 : 1);
 
@@ -102,7 +102,7 @@ function readPathRule(rule: JsonObject): Test<PathInfo> {
   const verb = oneOf(texts(rule, 'verbs'));
   const urls = texts(rule, 'nonResourceURLs');
   const isAll = urls.includes('*');
-  // What is below a path belongs to it, with and without a star.
+  // A URL also matches the paths below it, with or without a trailing `*`.
   const tops = urls.map((url) => `${url.replace(/\*$/, '').replace(/\/$/, '')}/`);
   return (info) =>
     verb(info.verb) &&

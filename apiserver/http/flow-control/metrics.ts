@@ -1,4 +1,4 @@
-// What priority and fairness counts, under upstream's names: a row a metric.
+// The APF metrics, under upstream's names.
 import type { MetricFamily } from '../../../store/index.js';
 import { timeBuckets, type Counts, type Refusal, type Times } from './counters.js';
 import type { Fairness } from './controller.js';
@@ -9,20 +9,36 @@ const prefix = 'apiserver_flowcontrol_';
 type Rows<T> = readonly (readonly [name: string, help: string, read: (of: T) => number])[];
 
 const ofLevels: Rows<Level> = [
-  ['nominal_limit_seats', 'Seats of a priority level.', ({ limits }) => limits.nominal],
-  ['lower_limit_seats', 'Seats that a priority level does not lend.', ({ limits }) => limits.lower],
+  [
+    'nominal_limit_seats',
+    'Nominal number of seats of a priority level.',
+    ({ limits }) => limits.nominal,
+  ],
+  [
+    'lower_limit_seats',
+    'Number of seats that a priority level never lends.',
+    ({ limits }) => limits.lower,
+  ],
   [
     'upper_limit_seats',
-    'Seats of a priority level with all that it may borrow.',
+    'Maximum number of seats of a priority level, including borrowed seats.',
     ({ limits }) => limits.upper,
   ],
 ];
 
 const ofSchemas: Rows<Counts> = [
-  ['current_executing_requests', 'Requests being worked on.', ({ running }) => running],
-  ['current_executing_seats', 'Seats that they take.', ({ seatsUsed }) => seatsUsed],
-  ['current_inqueue_requests', 'Requests waiting for a seat.', ({ waiting }) => waiting],
-  ['current_inqueue_seats', 'Seats that they wait for.', ({ seatsWaiting }) => seatsWaiting],
+  ['current_executing_requests', 'Number of executing requests.', ({ running }) => running],
+  [
+    'current_executing_seats',
+    'Number of seats occupied by executing requests.',
+    ({ seatsUsed }) => seatsUsed,
+  ],
+  ['current_inqueue_requests', 'Number of queued requests.', ({ waiting }) => waiting],
+  [
+    'current_inqueue_seats',
+    'Number of seats needed by queued requests.',
+    ({ seatsWaiting }) => seatsWaiting,
+  ],
 ];
 
 const refusals: readonly Refusal[] = ['queue-full', 'concurrency-limit', 'time-out', 'cancelled'];
@@ -38,13 +54,22 @@ export function flowFamilies({ levels, counts }: Fairness): MetricFamily[] {
     ...ofSchemas.map(([name, help, read]) =>
       family('gauge', name, help, counts, (one) => [[labelsOf(one), read(one)]]),
     ),
-    family('counter', 'dispatched_requests_total', 'Requests that got a seat.', counts, (one) => [
-      [labelsOf(one), one.dispatched],
-    ]),
-    family('counter', 'rejected_requests_total', 'Requests that got none.', counts, (one) =>
-      refusals
-        .filter((reason) => one.refused[reason] > 0)
-        .map((reason) => [{ ...labelsOf(one), reason }, one.refused[reason]]),
+    family(
+      'counter',
+      'dispatched_requests_total',
+      'Number of requests dispatched for execution.',
+      counts,
+      (one) => [[labelsOf(one), one.dispatched]],
+    ),
+    family(
+      'counter',
+      'rejected_requests_total',
+      'Number of rejected requests, by reason.',
+      counts,
+      (one) =>
+        refusals
+          .filter((reason) => one.refused[reason] > 0)
+          .map((reason) => [{ ...labelsOf(one), reason }, one.refused[reason]]),
     ),
   ];
 }
@@ -66,7 +91,7 @@ const family = <T>(
 
 const labelsOf = ({ schema, level }: Counts) => ({ priority_level: level, flow_schema: schema });
 
-/** Its histograms. */
+/** Returns the APF wait and execution time histograms. */
 export function flowTimes({ counts }: Fairness): MetricFamily[] {
   const waits = counts.flatMap((one) => [
     ...linesOf(one.waits, { execute: 'true', ...labelsOf(one) }),
@@ -77,8 +102,12 @@ export function flowTimes({ counts }: Fairness): MetricFamily[] {
     ...{ name: prefix + name, type: 'histogram', help, lines },
   });
   return [
-    histogram('request_wait_duration_seconds', 'Time that requests waited for a seat.', waits),
-    histogram('request_execution_seconds', 'Time that requests had their seats.', runs),
+    histogram(
+      'request_wait_duration_seconds',
+      'Time that requests spent queued, in seconds.',
+      waits,
+    ),
+    histogram('request_execution_seconds', 'Time that requests spent executing, in seconds.', runs),
   ];
 }
 

@@ -1,18 +1,18 @@
-// What a priority level's object comes to on this server.
+// The effective settings of a PriorityLevelConfiguration on this server.
 import type { SeatLimits } from './seat-pool.js';
 
 export interface LevelPlan {
   readonly name: string;
-  /** Undefined: the object is not there, the server only goes by it. */
+  /** Undefined for a built-in default that is not stored. */
   readonly uid: string | undefined;
-  /** Its requests need no seats. */
+  /** Requests of an exempt level need no seats. */
   readonly isExempt: boolean;
   readonly limits: SeatLimits;
   readonly shape: LevelShape;
 }
 
 export interface LevelShape {
-  /** 0: who finds no seat is refused. */
+  /** If 0, a request that finds no free seat is rejected. */
   readonly queues: number;
   readonly handSize: number;
   readonly queueLengthMax: number;

@@ -1,6 +1,7 @@
-// Level: one priority level at work. Who finds no seat waits in a queue of his flow, and the queue whose flow has had the least so far
-// goes next: each has a clock that advances by the seat time that it uses, and starts no earlier than the last one served
-// (start-time fair queueing). A queue that has nothing running need not wait for a seat with a small request.
+// One APF priority level, scheduled by start-time fair queueing. A request that finds no free seat
+// waits in one of its flow's queues. Each queue has a virtual clock that advances by the seat time
+// it uses and starts no earlier than that of the last queue served; the lowest clock goes next. A
+// one-seat request from a queue with nothing executing may bypass the seat pool.
 import type { Counts } from './counters.js';
 import type { Asked, FlowSchema } from './flow-schema.js';
 import type { LevelPlan, LevelShape } from './priority-level-config.js';
@@ -9,7 +10,7 @@ import type { Holder, SeatLimits, SeatPool } from './seat-pool.js';
 export interface Flow {
   readonly schema: FlowSchema;
   readonly distinguisher: string;
-  /** Places of its queues in the level. */
+  /** The indexes of the flow's queues in the level. */
   readonly hand: readonly number[];
   readonly counts: Counts;
 }
@@ -19,33 +20,33 @@ export interface Queue {
   readonly waiting: Ticket[];
   running: number;
   seatsUsed: number;
-  /** When those that run have begun, summed up over their seats. */
+  /** The sum of the start times of the executing requests, weighted by their seats. */
   beganMs: number;
-  /** In milliseconds of one seat: when its next request would begin. */
+  /** The virtual start time of the next request, in seat-milliseconds. */
   clockMs: number;
 }
 
-/** A request on its way through a level. */
+/** The state of one request in a priority level. */
 export interface Ticket {
   readonly level: Level;
   readonly flow: Flow;
   readonly seats: number;
   readonly asked: Asked;
-  /** Undefined: it was neither queued nor did it need a seat. */
+  /** Undefined if the level has no queues. */
   readonly queue: Queue | undefined;
-  /** Monotonic, as all times here. */
+  /** The arrival time. All times in this file are monotonic. */
   readonly arrivedMs: number;
   state: 'waiting' | 'running' | 'over';
   startedMs: number;
-  /** It has a place, but no seat of the pool. */
+  /** True if the request executes without taking a seat from the pool. */
   isBeside: boolean;
-  /** Its place in the list of all. */
+  /** The request's index in the controller's list of tickets. */
   slot: number;
-  /** Of who waits. */
+  /** Called when a queued request is dispatched. */
   wake: (() => void) | undefined;
 }
 
-/** What a request is taken to need until it has ended. */
+/** The execution time that is assumed for a request until it finishes. */
 const expectedMs = 3;
 
 export class Level implements Holder {
@@ -55,15 +56,15 @@ export class Level implements Holder {
   uid: string | undefined;
   limits: SeatLimits = { nominal: 0, lower: 0, upper: 0 };
   shape: LevelShape = { queues: 0, handSize: 0, queueLengthMax: 0 };
-  /** Its object is gone; it only finishes what it has. */
+  /** True if the level's configuration was deleted and it only drains its remaining requests. */
   isEnding = false;
   seatsUsed = 0;
   waiting = 0;
   running = 0;
-  /** Small requests that did not wait for a seat. */
+  /** The number of executing requests that bypassed the seat pool. */
   #beside = 0;
   #clockMs = 0;
-  /** By index; made when they are first used, since a level may have millions. */
+  /** Queues by index. They are created lazily, because a level may be configured with millions. */
   #queues = new Map<number, Queue>();
   #queuesMax = 1000;
   readonly #filled = new Set<Queue>();
@@ -74,7 +75,7 @@ export class Level implements Holder {
     this.#pool = pool;
   }
 
-  /** Those that somebody has used. */
+  /** The queues that have been created so far. */
   get queues(): readonly Queue[] {
     return [...this.#queues.values()];
   }
@@ -87,7 +88,7 @@ export class Level implements Holder {
     return this.seatsUsed < this.limits.nominal;
   }
 
-  /** Who waits in a queue of before goes on waiting there. */
+  /** Applies a new configuration. Requests that are already queued stay in their old queues. */
   adopt({ uid, limits, shape }: LevelPlan): void {
     if (shape.queues !== this.shape.queues) this.#queues = new Map();
     this.uid = uid;
@@ -95,13 +96,13 @@ export class Level implements Holder {
     this.shape = shape;
   }
 
-  /** What it has goes on to its end, and the others may have all of its seats. */
+  /** Lets existing requests finish and makes all of the level's seats lendable. */
   end(): void {
     this.isEnding = true;
     this.limits = { ...this.limits, lower: 0 };
   }
 
-  /** Running or waiting; over: refused. */
+  /** Returns a ticket in the state 'running', 'waiting', or 'over' if the request is rejected. */
   enter(flow: Flow, seats: number, asked: Asked, nowMs: number): Ticket {
     const queue = this.#queueOf(flow);
     const ticket: Ticket = {
@@ -126,7 +127,10 @@ export class Level implements Holder {
     return ticket;
   }
 
-  /** It is done, has waited too long, or its client has gone. `extraMs`: seat time that it has cost others. */
+  /**
+   * Removes a request that has finished, timed out or been cancelled. `extraMs` is additional seat
+   * time to charge to its queue.
+   */
   leave(ticket: Ticket, nowMs: number, why: 'time-out' | 'cancelled', extraMs = 0): void {
     const { state, queue, seats, flow } = ticket;
     ticket.state = 'over';
@@ -148,7 +152,7 @@ export class Level implements Holder {
     }
   }
 
-  /** Begins what there are seats for now. */
+  /** Starts queued requests for as long as seats are available. */
   dispatch(nowMs: number): void {
     while (this.waiting > 0) {
       const next = this.#next(nowMs);
@@ -157,7 +161,7 @@ export class Level implements Holder {
     }
   }
 
-  /** Somebody who waits. */
+  /** Dequeues a request, starts it and wakes its caller. */
   #call(ticket: Ticket, nowMs: number): void {
     this.#takeOut(ticket);
     this.#run(ticket, nowMs);
@@ -225,7 +229,7 @@ export class Level implements Holder {
     return queue;
   }
 
-  /** The one with the least in it. */
+  /** Returns the least loaded queue in the flow's hand. */
   #queueOf({ hand }: Flow): Queue | undefined {
     let found: Queue | undefined;
     for (const index of hand) {
@@ -237,7 +241,10 @@ export class Level implements Holder {
   }
 }
 
-/** What runs counts for as long as it has run: some requests go on for a minute. */
+/**
+ * Returns a queue's virtual time including the elapsed time of its executing requests, some of
+ * which run for a minute.
+ */
 const clockAt = ({ clockMs, seatsUsed, beganMs }: Queue, nowMs: number): number =>
   clockMs + Math.max(0, (nowMs - expectedMs) * seatsUsed - beganMs);
 

@@ -1,21 +1,22 @@
-// SeatPool: how many requests may be worked on at a time, dealt among the priority levels. A level always gets the seats that it does
-// not lend, and whatever nobody needs up to what it may borrow; more than its nominal share only while no other level waits for
-// its own. So what was lent is back as soon as a request of the borrower ends.
+// Divides the server's concurrency limit among priority levels. A level can always use the seats
+// that it does not lend. It can use idle seats up to its upper limit, but exceeds its nominal share
+// only while no other level is waiting below its own. Lent seats therefore return as soon as a
+// request of the borrower ends.
 
 export interface SeatLimits {
-  /** Its share of all seats. */
+  /** The level's share of all seats. */
   readonly nominal: number;
-  /** What it does not lend. */
+  /** The seats that the level never lends. */
   readonly lower: number;
-  /** With all that it may borrow. */
+  /** The nominal seats plus the most that the level may borrow. */
   readonly upper: number;
 }
 
-/** A priority level, as far as the others are concerned. */
+/** The pool's view of a priority level. */
 export interface Holder {
   readonly limits: SeatLimits;
   seatsUsed: number;
-  /** Requests that have no seat yet. */
+  /** The number of queued requests. */
   waiting: number;
 }
 
@@ -23,22 +24,25 @@ export class SeatPool {
   readonly #away: () => number;
   #total = 0;
   #holders: readonly Holder[] = [];
-  /** Used, or kept for a level that does not lend them. */
+  /** Seats that are in use or reserved for a level that does not lend them. */
   #reserved = 0;
 
-  /** @param away requests that have seats, but wait for somebody else: theirs are free meanwhile */
+  /**
+   * @param pendingExternalCalls counts the requests that wait for a webhook, whose seats count as
+   * free
+   */
   constructor(away: () => number = () => 0) {
     this.#away = away;
   }
 
-  /** Limits may have changed, holders may have come and gone. */
+  /** Replaces the total and the set of levels after a configuration change. */
   deal(total: number, holders: readonly Holder[]): void {
     this.#total = total;
     this.#holders = holders;
     this.#reserved = holders.reduce((sum, holder) => sum + reservedBy(holder), 0);
   }
 
-  /** False: there are none for this level now. */
+  /** Takes seats for a level. Returns false if they are not available now. */
   take(holder: Holder, seats: number): boolean {
     if (!this.#mayTake(holder, seats)) return false;
     this.#change(holder, seats);
@@ -52,7 +56,7 @@ export class SeatPool {
   #mayTake(holder: Holder, seats: number): boolean {
     const { limits, seatsUsed } = holder;
     const used = seatsUsed + seats - this.#away();
-    // What is wider than the level has it for itself.
+    // A request that is wider than the level's limit may run if the level is otherwise idle.
     if (used <= limits.lower || seatsUsed === 0) return true;
     if (used > limits.upper) return false;
     const more = Math.max(seatsUsed + seats, limits.lower) - reservedBy(holder);

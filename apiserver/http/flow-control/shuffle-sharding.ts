@@ -1,14 +1,14 @@
-// Shuffle sharding: each flow is dealt a few of a level's queues, and puts a request into the emptiest of them. Two flows
-// rarely have the same hand, so one that fills its queues leaves others theirs.
+// Shuffle sharding. Each flow is dealt a hand of a level's queues and enqueues in the shortest. Two
+// flows rarely have the same hand, so a flow that fills its queues seldom blocks another.
 
-/** Different queues; always the same for the same flow. `size` <= `queues`. */
+/** Returns up to `size` distinct queue indexes, which are always the same for a given flow. */
 export function dealHand(flow: string, queues: number, size: number): readonly number[] {
   const hand: number[] = [];
   const taken: number[] = [];
   let state = hashOf(flow);
   for (let left = queues; hand.length < Math.min(size, queues); left--) {
     state = mixed(state + 0x9e3779b9);
-    // The n-th of those that are left.
+    // Pick the n-th of the remaining queues.
     let card = state % left;
     for (const earlier of taken) if (card >= earlier) card++;
     hand.push(card);
@@ -18,7 +18,7 @@ export function dealHand(flow: string, queues: number, size: number): readonly n
   return hand;
 }
 
-/** FNV-1a. */
+/** Computes the 32-bit FNV-1a hash. */
 function hashOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++)
@@ -26,7 +26,7 @@ function hashOf(text: string): number {
   return hash;
 }
 
-/** Spreads neighbours over all 32 bits (the finalizer of MurmurHash3). */
+/** The MurmurHash3 finalizer, which spreads nearby values over all 32 bits. */
 function mixed(value: number): number {
   let bits = value >>> 0;
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);

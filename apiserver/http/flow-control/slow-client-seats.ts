@@ -1,25 +1,31 @@
-// Arrivals: requests that have seats, and wait for their clients: for the rest of a body, or until a piece of the answer is taken. A client
-// may take a minute for either, and needs no more for it than a connection. So where somebody waits for seats those of before are given up,
-// of whoever keeps most of them in that way.
+// Tracks requests that hold seats while waiting for their client to send a body or read a response.
+// A client can stall for a minute at the cost of only a connection. When other requests are queued,
+// stalled requests of the client that holds the most seats this way are evicted.
 import { askerOf } from '../../apimachinery/user-info.js';
 import { Slots } from '../filters/slot-array.js';
 import type { Ticket } from './priority-level.js';
 
-/** Nearly all bodies are there by then, and nearly all answers. Who waits looks for room again as often. */
+/**
+ * Nearly all bodies and responses are transferred within this time. Queued requests retry eviction
+ * at the same interval.
+ */
 export const arrivingMs = 1_000;
 
 interface Arrival {
   readonly ticket: Ticket;
   readonly sinceMs: number;
   readonly giveUp: () => void;
-  /** Below 0: it is there, or given up. */
+  /** Negative once the wait has ended or the request was evicted. */
   slot: number;
 }
 
 export class Arrivals {
   readonly #open = new Slots<Arrival>();
 
-  /** `giveUp`: the request ends, and leaves its seats. Returns what is to be called when it waits no more. */
+  /**
+   * Registers a wait. `evict` must end the request and release its seats. Returns a function to
+   * call when the wait ends.
+   */
   add(ticket: Ticket, nowMs: number, giveUp: () => void): () => void {
     const arrival = { ticket, sinceMs: nowMs, giveUp, slot: 0 };
     arrival.slot = this.#open.add(arrival);
@@ -34,8 +40,9 @@ export class Arrivals {
   }
 
   /**
-   * Nothing happens where nobody keeps more seats so than `waiting` would have with its own, nor while it is behind others in its queue: they
-   * leave it their seats.
+   * Evicts stalled requests to free seats for `waiting`. Does nothing unless another client holds
+   * more stalled seats than the waiting client would hold. Also does nothing unless `waiting` is
+   * first in its queue, because the requests ahead of it will pass their seats on.
    */
   makeRoomFor(waiting: Ticket, nowMs: number): void {
     if (waiting.state !== 'waiting' || waiting.queue?.waiting[0] !== waiting) return;
@@ -59,7 +66,10 @@ export class Arrivals {
     }
   }
 
-  /** By who asks. The oldest of each is left out: who has a bad line gets one after the other through, however busy the server is. */
+  /**
+   * Groups stalled requests by client. Each client's oldest is exempt, so that a client on a slow
+   * link can still complete requests one at a time under any load.
+   */
   #lateFor(waiting: Ticket, nowMs: number): ReadonlyMap<string, readonly Arrival[]> {
     const late = new Map<string, Arrival[]>();
     const found = this.#open
@@ -79,7 +89,10 @@ export class Arrivals {
 const seatsOf = (arrivals: readonly Arrival[]): number =>
   arrivals.reduce((sum, { ticket }) => sum + ticket.seats, 0);
 
-/** Seats of its own level, or such as another has borrowed. */
+/**
+ * Returns true if the request holds seats of the waiting request's level, or of a level that has
+ * used up its nominal share.
+ */
 const mayHelp = ({ level, state, isBeside }: Ticket, waiting: Ticket): boolean =>
   state === 'running' &&
   !level.isExempt &&

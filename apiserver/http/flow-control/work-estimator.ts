@@ -1,25 +1,25 @@
-// How many seats a request takes while it is worked on: one, for a list one for each hundred objects that it goes through, and for a
-// write one for each 256 KiB that is sent. So seats limit the memory of all requests together, too.
+// The APF work estimator. A request takes one seat, a list takes one per 100 objects scanned, and a
+// write takes one per 256 KiB of body. Seats therefore also bound the total memory of requests.
 import type { RequestInfo, ResourceInfo } from '../filters/request-info.js';
 import type { Asked } from './flow-schema.js';
 
 const objectsPerSeat = 100;
 const bytesPerSeat = 256 * 1024;
 const seatsMax = 10;
-/** Of a level's own seats. */
+/** The maximum fraction of a level's nominal seats that one request can take. */
 const partMax = 0.15;
 
 const watchersPerSeat = 10;
 const eventMs = 5;
 
-/** What the cluster has and who watches it, as far as it is known without waiting. */
+/** Object and watcher counts, as far as they are available synchronously. */
 export interface Known {
-  /** Objects that a list looks at, counted no further than `max`; 0: not known. */
+  /** Returns the number of objects that a list would scan, up to `max`, or 0 if it is unknown. */
   readonly objects: (info: ResourceInfo, max: number) => number;
   readonly watchers: (info: ResourceInfo) => number;
 }
 
-/** `nominal`: the level's own seats. */
+/** Returns the seats that a request needs. `nominal` is the nominal limit of its priority level. */
 export function seatsOf(
   { info, search, bodyBytes = Infinity }: Omit<Asked, 'user'>,
   nominal: number,
@@ -31,13 +31,13 @@ export function seatsOf(
   const asked = search.includes('%') ? withPlainNames(search) : search;
   const lists = info.verb === 'list' || (info.verb === 'watch' && asked.includes('sendInitial'));
   if (!lists || info.name !== '') return 1;
-  // With a selector all are looked at, however few are wanted.
+  // A list with a selector may scan every object regardless of its limit.
   const limit = asked.includes('Selector=') ? Infinity : limitOf(asked);
   const objects = known.objects(info, Math.min(limit, most * objectsPerSeat));
   return Math.max(1, Math.ceil(objects / objectsPerSeat));
 }
 
-/** `labelSelecto%72=` is a selector, too. */
+/** Decodes the query, so that `labelSelecto%72=` is recognized as a selector. */
 const withPlainNames = (search: string): string => new URLSearchParams(search).toString();
 
 function limitOf(search: string): number {
@@ -47,7 +47,9 @@ function limitOf(search: string): number {
 
 const changes: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
 
-/** Seat time that telling a change to its watchers takes, after the request. */
+/**
+ * Estimates the additional seat time for delivering a write to its watchers after the request ends.
+ */
 export function tellingMs(info: RequestInfo, { watchers }: Known): number {
   if (info.type === 'path' || !changes.has(info.verb)) return 0;
   const count = watchers(info);

@@ -1,16 +1,18 @@
-// Documents that are too long for one turn of the event loop: with a few large definitions OpenAPI is 20 MB, which take
-// half a second to write. They are gathered piece by piece, and others are served in between.
+// Builds large documents incrementally, yielding to the event loop in between. With a few large
+// CRDs, the OpenAPI document is 20 MB and takes half a second to serialize.
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { CachedDocument } from '../response/cached-document.js';
 
-/** 2 ms of writing, or 15 in a process that has just started. */
+/** About 2 ms of serialization, or 15 ms in a process that has just started. */
 const turnBytesMax = 64 * 1024;
 
-/** Copying into fresh memory is cheaper than writing, not free. */
+/** Copying bytes is charged at this fraction (1/n) of the cost of serializing them. */
 const copiesPerWrite = 8;
 
-/** Counts what was done in this turn of the event loop, in bytes of the document, and ends the turn when it is enough. */
+/**
+ * Counts the bytes produced in this event-loop iteration, and yields when the budget is used up.
+ */
 export class Pace {
   #spentBytes = 0;
 
@@ -22,7 +24,10 @@ export class Pace {
   }
 }
 
-/** What is kept while it is being made, for all who ask meanwhile: a failure is theirs, and the next to ask tries again. */
+/**
+ * Calls `evict` if a cached promise rejects. Current waiters see the error, and the next request
+ * retries.
+ */
 export function unlessFailed<T>(made: Promise<T>, forget: () => void): Promise<T> {
   made.catch(forget);
   return made;
@@ -44,7 +49,10 @@ export class DocumentBuilder {
     await this.#pace.spend(bytes.length);
   }
 
-  /** The members of a JSON object, with commas. Values are printed unless they are text already. */
+  /**
+   * Appends the comma-separated properties of a JSON object. String values are taken as serialized
+   * JSON.
+   */
   async members(entries: Iterable<readonly [name: string, value: object | string]>): Promise<void> {
     let comma = '';
     for (const [name, value] of entries) {

@@ -1,18 +1,18 @@
-// Custom resources' types as the OpenAPI documents show them: what a definition leaves to the server (apiVersion, kind,
-// metadata) is written out, at the root and in embedded resources.
+// Prepares CRD schemas for OpenAPI by adding the implicit apiVersion, kind and metadata properties,
+// at the root and in embedded resources.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { refTo, type SchemaName, type TypeRegistry } from '../../schema/type-registry.js';
 
 const objectMeta = refTo('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta');
 
-/** A definition for the documents; the same object as long as the type is. */
+/** Returns the schema to publish. The result keeps its identity for as long as the type does. */
 export const publishedType = (name: SchemaName, types: TypeRegistry): SchemaNode =>
   types.isBuiltIn(name) ? types.get(name) : types.derived(published, name);
 
 const published = (name: SchemaName, types: TypeRegistry): SchemaNode =>
   withHeader(withResources(types.get(name)));
 
-/** What the definition itself says of these three does not count, as upstream. */
+/** Overrides whatever the CRD declares for these three properties, as upstream does. */
 const withHeader = (node: SchemaNode): SchemaNode => ({
   ...node,
   properties: {
@@ -23,7 +23,7 @@ const withHeader = (node: SchemaNode): SchemaNode => ({
   },
 });
 
-/** The node itself when nothing is embedded in it. */
+/** Returns the same node if it contains no embedded resource. */
 function withResources(node: SchemaNode): SchemaNode {
   const { additionalProperties, items, properties } = node;
   let made = node;

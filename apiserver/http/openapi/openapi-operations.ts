@@ -1,5 +1,5 @@
-// The API's paths and operations as neutral data, made from the catalog's rows; openapi-v2.ts and
-// openapi-v3.ts write them down in their dialects. Ids and tags are upstream's: generated clients are named after them.
+// Describes the API's paths and operations independently of the OpenAPI version. Operation IDs and
+// tags match upstream, because generated clients take their names from them.
 import type { GroupVersionKind } from '../../apimachinery/kube-object.js';
 
 import type { Resource, SchemaName, Subresource, Verb } from '../../kinds/resource.js';
@@ -9,16 +9,16 @@ export type Method = 'delete' | 'get' | 'head' | 'options' | 'patch' | 'post' | 
 
 export interface Operation {
   readonly method: Method;
-  /** `x-kubernetes-action` */
+  /** The value of `x-kubernetes-action`. */
   readonly action: string;
   readonly id: string;
   readonly tag: string;
   readonly description: string;
   readonly kind: GroupVersionKind;
   readonly parameters: readonly Parameter[];
-  /** Undefined: no body. */
+  /** Undefined if the operation has no request body. */
   readonly body: OperationBody | undefined;
-  /** Undefined: text. */
+  /** The response schema, or undefined for a plain string. */
   readonly answer: SchemaName | undefined;
   readonly codes: readonly number[];
 }
@@ -31,7 +31,7 @@ export interface OperationBody {
 
 export interface ApiPath {
   readonly path: string;
-  /** Apply to every operation of the path. */
+  /** Parameters that apply to every operation of the path. */
   readonly parameters: readonly Parameter[];
   readonly operations: readonly Operation[];
 }
@@ -41,10 +41,10 @@ const patchSchema: SchemaName = `${meta}.Patch`;
 const deleteOptions: SchemaName = `${meta}.DeleteOptions`;
 const status: SchemaName = `${meta}.Status`;
 
-/** Schema of a row's list. */
+/** Returns the schema name of a resource's list kind. */
 export const listSchema = (row: Resource): SchemaName => `${row.schema}List`;
 
-/** All paths of one group version. */
+/** Returns all paths of one group version. */
 export function pathsOf(rows: readonly Resource[]): ApiPath[] {
   return rows.flatMap((row) => [
     ...collectionPaths(row),
@@ -101,7 +101,7 @@ function apiPath(
 interface VerbFacts {
   readonly method: Method;
   readonly action: string;
-  /** First word of the id. */
+  /** The first word of the operation ID. */
   readonly word: string;
   readonly codes: readonly number[];
   readonly says: (kind: string) => string;
@@ -127,7 +127,7 @@ const facts: Readonly<Record<Exclude<Verb, 'watch'>, VerbFacts>> = {
     action: 'deletecollection',
     word: 'delete',
     codes: [200],
-    says: (kind) => `Delete the objects of kind ${kind} that the selectors name.`,
+    says: (kind) => `Delete the objects of kind ${kind} that match the selectors.`,
   },
   get: {
     method: 'get',
@@ -148,7 +148,7 @@ const facts: Readonly<Record<Exclude<Verb, 'watch'>, VerbFacts>> = {
     action: 'patch',
     word: 'patch',
     codes: [200, 201],
-    says: (kind) => `Change parts of one object of kind ${kind}.`,
+    says: (kind) => `Partially update one object of kind ${kind}.`,
   },
   delete: {
     method: 'delete',
@@ -182,7 +182,10 @@ const allNamespacesId = (row: Resource): string =>
 
 const anyType = ['*/*'];
 
-/** kubectl apply takes what is listed here: a custom resource has no merge keys, so it takes no strategic patch. */
+/**
+ * kubectl apply picks a patch type from this list. Custom resources have no merge keys, so they do
+ * not support strategic merge patch.
+ */
 const customPatchTypes = [
   'application/json-patch+json',
   'application/merge-patch+json',
@@ -279,7 +282,10 @@ function connectPaths(
 
 const upper = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1);
 
-/** `rbac.authorization.k8s.io` -> `RbacAuthorization`; '' -> `Core`. */
+/**
+ * Formats a group for operation IDs: `rbac.authorization.k8s.io` becomes `RbacAuthorization`, and
+ * '' becomes `Core`.
+ */
 const groupWord = (group: string): string =>
   group === ''
     ? 'Core'

@@ -1,5 +1,5 @@
-// The parameters of the API's operations and which verb takes which. Clients look for some of them by name:
-// kubectl validates and dry-runs on the server only if PATCH lists `fieldValidation` and `dryRun`.
+// The parameters of API operations, by verb. Clients look some of them up by name: kubectl uses
+// server-side validation and dry run only if PATCH lists `fieldValidation` and `dryRun`.
 
 export interface Parameter {
   readonly name: string;
@@ -21,19 +21,15 @@ const path = (name: string, description: string): readonly [string, Parameter] =
 
 const table: ReadonlyMap<string, Parameter> = new Map([
   path('name', 'Name of the object.'),
-  path('namespace', 'Namespace of the object, or whose objects are meant.'),
-  path('path', 'Rest of the URL, passed on as it is.'),
-  query('pretty', 'string', 'If "true", the answer is indented.'),
+  path('namespace', 'Namespace of the object or collection.'),
+  path('path', 'Remainder of the URL path, forwarded unchanged.'),
+  query('pretty', 'string', 'If "true", the response is pretty-printed.'),
   query(
     'allowWatchBookmarks',
     'boolean',
-    'Lets a watch send BOOKMARK events, which carry nothing but a resource version to go on from.',
+    'Lets a watch send BOOKMARK events, which carry only a resourceVersion to resume from.',
   ),
-  query(
-    'continue',
-    'string',
-    'The continue token of the page before, to get the next one of the same list.',
-  ),
+  query('continue', 'string', 'Continue token from the previous page of the same list.'),
   query(
     'fieldSelector',
     'string',
@@ -47,52 +43,56 @@ const table: ReadonlyMap<string, Parameter> = new Map([
   query(
     'limit',
     'integer',
-    'Most objects in one page; when there are more, the answer has a continue token.',
+    'Maximum number of objects per page. If more exist, the response has a continue token.',
   ),
   query(
     'resourceVersion',
     'string',
-    'Which version of the data is wanted; together with resourceVersionMatch for lists, the starting point for watches.',
+    'For a list, the version of the data to return (see resourceVersionMatch). For a watch, the version to start from.',
   ),
   query(
     'resourceVersionMatch',
     'string',
-    'How resourceVersion is meant for a list: Exact or NotOlderThan.',
+    'How resourceVersion applies to a list: Exact or NotOlderThan.',
   ),
   query(
     'sendInitialEvents',
     'boolean',
-    'Lets a watch begin with an ADDED event for every object that exists, ended by a marked BOOKMARK.',
+    'Starts a watch with an ADDED event for every existing object, followed by an annotated BOOKMARK.',
   ),
-  query('timeoutSeconds', 'integer', 'Ends the call after so many seconds, whatever happens.'),
+  query('timeoutSeconds', 'integer', 'Timeout for the call in seconds, regardless of activity.'),
   query(
     'watch',
     'boolean',
     'Watch for changes to the described resources instead of listing them: a stream of events from resourceVersion on.',
   ),
-  query('dryRun', 'string', 'With "All" everything is done but storing the result.'),
+  query('dryRun', 'string', 'If "All", the request is fully processed but not persisted.'),
   query(
     'fieldManager',
     'string',
-    'Name of who makes the change, at most 128 printable characters; required to apply.',
+    'Name of the actor making the change, at most 128 printable characters. Required for apply requests.',
   ),
   query(
     'fieldValidation',
     'string',
-    'What happens to unknown and duplicate fields: Ignore, Warn (the default) or Strict.',
+    'How to handle unknown and duplicate fields: Ignore, Warn (the default) or Strict.',
   ),
-  query('force', 'boolean', 'Lets an apply take over fields that others own.'),
-  query('gracePeriodSeconds', 'integer', 'Seconds the object may take to end; 0 ends it at once.'),
+  query('force', 'boolean', 'Lets an apply take over fields owned by other field managers.'),
+  query(
+    'gracePeriodSeconds',
+    'integer',
+    'Grace period in seconds before the object is deleted. 0 deletes it immediately.',
+  ),
   query(
     'ignoreStoreReadErrorWithClusterBreakingPotential',
     'boolean',
-    'Deletes an object that cannot be read any more, without its finalizers.',
+    'Deletes an object that can no longer be read, ignoring its finalizers.',
   ),
-  query('orphanDependents', 'boolean', 'Older form of propagationPolicy.'),
+  query('orphanDependents', 'boolean', 'Deprecated: use propagationPolicy.'),
   query(
     'propagationPolicy',
     'string',
-    'What happens to dependents: Orphan, Background or Foreground.',
+    'How dependents are garbage-collected: Orphan, Background or Foreground.',
   ),
 ]);
 
@@ -133,15 +133,18 @@ const actions: ReadonlyMap<string, readonly Parameter[]> = new Map(
   ]),
 );
 
-/** Query parameters of an `x-kubernetes-action`, sorted by name: the same array each time. */
+/**
+ * Returns the query parameters of an `x-kubernetes-action`, sorted by name. Each call returns the
+ * same array.
+ */
 export const queryParameters = (action: string): readonly Parameter[] =>
   actions.get(action) ?? none;
 
-/** Throws on a name that is not in the table. */
+/** Throws if a name is unknown. */
 export function parametersNamed(names: readonly string[]): readonly Parameter[] {
   return names.map((name) => {
     const parameter = table.get(name);
-    if (parameter === undefined) throw new Error(`no parameter is called ${name}`);
+    if (parameter === undefined) throw new Error(`unknown OpenAPI parameter ${name}`);
     return parameter;
   });
 }

@@ -1,5 +1,5 @@
-// Types for the OpenAPI documents: which definitions a group needs, and each definition in the words of
-// OpenAPI 2 or 3, with descriptions. Our own bookkeeping (`x-markers`) stays inside.
+// Collects the schema definitions that a set of resources needs and converts them to OpenAPI v2 or
+// v3, with descriptions. The internal `x-markers` keyword is not published.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { listTexts, type Descriptions } from '../../schema/field-descriptions.js';
 import type { Resource, SchemaName } from '../../kinds/resource.js';
@@ -26,7 +26,9 @@ const alwaysThere: readonly SchemaName[] = [
   `${meta}.WatchEvent`,
 ];
 
-/** Definitions the rows use, directly or through others, by name. */
+/**
+ * Returns the definitions that the resources reference, directly or transitively, sorted by name.
+ */
 export async function definitionsFor(
   rows: readonly Resource[],
   types: TypeRegistry,
@@ -62,7 +64,7 @@ export async function definitionsFor(
   return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** What visiting a node costs, in bytes written. */
+/** The budget charged for visiting one node, in bytes. */
 const nodeBytes = 32;
 
 function* childrenOf(node: SchemaNode): Iterable<SchemaNode> {
@@ -71,7 +73,7 @@ function* childrenOf(node: SchemaNode): Iterable<SchemaNode> {
   if (typeof node.additionalProperties === 'object') yield node.additionalProperties;
 }
 
-/** Custom resources come without a definition of their list. */
+/** Builds the list schema of a custom resource, which a CRD does not define. */
 function listNode(row: Resource, type: SchemaNode | undefined): SchemaNode {
   const { group, version, kind, listKind, plural, schema } = row;
   const selectable = type?.[selectableFields];
@@ -90,7 +92,7 @@ function listNode(row: Resource, type: SchemaNode | undefined): SchemaNode {
   };
 }
 
-/** Types whose JSON is of two kinds; only version 3 has words for that. */
+/** Types with two possible JSON types, which only OpenAPI v3 can express. */
 const unions: Readonly<Record<SchemaName, Node>> = {
   'io.k8s.apimachinery.pkg.util.intstr.IntOrString': {
     format: 'int-or-string',
@@ -101,7 +103,7 @@ const unions: Readonly<Record<SchemaName, Node>> = {
   },
 };
 
-/** What a custom resource's `x-kubernetes-int-or-string` stands for, where its schema does not say it itself. */
+/** The expansion of `x-kubernetes-int-or-string`, for CRD schemas that do not spell it out. */
 const intOrString: readonly Node[] = [{ type: 'integer' }, { type: 'string' }];
 
 const isBareIntOrString = (node: SchemaNode): boolean =>
@@ -109,7 +111,7 @@ const isBareIntOrString = (node: SchemaNode): boolean =>
   !('anyOf' in node) &&
   !(Array.isArray(node['allOf']) && node['allOf'].some((it: SchemaNode) => 'anyOf' in it));
 
-/** The text of a field whose schema has none. */
+/** Returns the description for a field whose schema has none. */
 type FieldText = (field: string) => string | undefined;
 
 export class TypeWriter {
@@ -141,7 +143,9 @@ export class TypeWriter {
     };
   }
 
-  /** Version 2 clients refuse whatever is not listed: an open object lists nothing, not even its metadata. */
+  /**
+   * OpenAPI v2 clients reject unlisted properties, so an open object lists none, not even metadata.
+   */
   #customDefinition(node: SchemaNode): Node {
     if (this.#dialect === 'v3' || !isOpen(node)) return this.#node(node, this.#customText);
     const kept = [groupVersionKind, selectableFields].filter((keyword) => keyword in node);
@@ -180,7 +184,7 @@ export class TypeWriter {
     return Object.fromEntries(made);
   }
 
-  /** Version 3 ignores what stands beside `$ref`, so the reference moves into allOf. */
+  /** OpenAPI v3 ignores siblings of `$ref`, so the reference moves into allOf. */
   #described(node: Node, description: string): Node {
     if (this.#dialect === 'v2' || !('$ref' in node)) return { description, ...node };
     return { description, allOf: [node] };
@@ -197,12 +201,15 @@ export class TypeWriter {
     if (keyword === 'x-markers') return false;
     if (this.#dialect === 'v3') return true;
     if (onlyInV3.has(keyword)) return false;
-    // Version 2 clients take listed properties for all there are.
+    // OpenAPI v2 clients treat the listed properties as exhaustive.
     return !(isOpen(node) && openDrops.has(keyword));
   }
 }
 
-/** Version 2 has no null: a field that may be null counts as missing to its clients when it is. */
+/**
+ * Removes nullable fields from `required`. OpenAPI v2 has no null, so its clients treat a null as
+ * missing.
+ */
 function withoutNullable(
   result: MutableNode,
   properties: NonNullable<SchemaNode['properties']>,
@@ -215,7 +222,10 @@ function withoutNullable(
   else delete result['required'];
 }
 
-/** Takes what version 2 has no words for: members of any name, or null. */
+/**
+ * Returns true if the schema accepts values that OpenAPI v2 cannot describe: unknown fields or
+ * null.
+ */
 const isOpen = (node: SchemaNode): boolean =>
   node['x-kubernetes-preserve-unknown-fields'] === true || node['nullable'] === true;
 

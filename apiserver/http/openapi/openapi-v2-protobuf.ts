@@ -1,5 +1,5 @@
-// The Swagger document in protobuf, as gnostic's openapiv2 message `Document` (field numbers are facts of
-// OpenAPIv2.proto). Only what our documents use is written. Read next: swagger-schema-writer.ts, apiserver/schema/protobuf/wire-writer.ts.
+// Encodes the Swagger document as gnostic's openapiv2 `Document` message, with field numbers from
+// OpenAPIv2.proto. Only the features that this server's documents use are supported.
 import { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
 import type {
   SwaggerHead,
@@ -12,7 +12,9 @@ import { SwaggerSchemaWriter } from './swagger-schema-writer.js';
 
 const sizeHint = 64 * 1024;
 
-/** The parts of `Document`, each as finished bytes: whoever puts them together may take his time. */
+/**
+ * Encodes the parts of a `Document` separately, so that the caller can assemble them incrementally.
+ */
 export class SwaggerEncoder {
   readonly #writer = new BackwardsWriter(sizeHint);
   readonly #schemas = new SwaggerSchemaWriter(this.#writer);
@@ -42,7 +44,7 @@ export class SwaggerEncoder {
     return this.#writer.take();
   }
 
-  /** What stands before all paths, or all definitions. */
+  /** Returns the tag and length that precede all paths or all definitions. */
   opening(part: 'paths' | 'definitions', entries: readonly Uint8Array[]): Uint8Array {
     const length = entries.reduce((sum, entry) => sum + entry.length, 0);
     this.#writer.opening(part === 'paths' ? 8 : 9, length);
@@ -50,7 +52,7 @@ export class SwaggerEncoder {
   }
 }
 
-/** Methods in field order, and their fields. */
+/** HTTP methods and their field numbers, in field order. */
 const methods = [
   ['get', 2],
   ['put', 3],
@@ -64,7 +66,7 @@ const methods = [
 class OperationWriter {
   readonly #writer: BackwardsWriter;
   readonly #schemas: SwaggerSchemaWriter;
-  /** The same few parameters are part of every operation. */
+  /** Caches encoded parameters, because every operation repeats the same few. */
   readonly #parameters = new Map<SwaggerParameter, Uint8Array>();
 
   constructor(writer: BackwardsWriter, schemas: SwaggerSchemaWriter) {
@@ -154,7 +156,8 @@ class OperationWriter {
     const isQuery = it.in === 'query';
     writer.nested(2, () => {
       writer.nested(isQuery ? 3 : 4, () => {
-        // The query message has one field more (allow_empty_value = 5), which moves the rest.
+        // The query message has an extra field (allow_empty_value = 5), which shifts the later
+        // numbers.
         const shift = isQuery ? 1 : 0;
         writer.flag(19 + shift, it.uniqueItems === true);
         writer.text(5 + shift, it.type);

@@ -1,5 +1,6 @@
-// /openapi/v2: the whole API as one Swagger document, as JSON or in gnostic's protobuf form, which older
-// client-go and kubectl ask for without an alternative. Made on first request, again when the catalog changed.
+// Serves /openapi/v2: the whole API as one Swagger document, in JSON or in gnostic's protobuf
+// format, which older client-go and kubectl versions require. It is built on first request and
+// rebuilt after the resource catalog changes.
 import { notAcceptable } from '../../apimachinery/api-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { Catalog } from '../../kinds/resource-registry.js';
@@ -7,7 +8,11 @@ import type { Descriptions } from '../../schema/field-descriptions.js';
 import type { Resource, SchemaName } from '../../kinds/resource.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
 import { clausesOf } from '../response/negotiate.js';
-import type { CachedDocument, DocumentReply, DocumentRequest } from '../response/cached-document.js';
+import type {
+  CachedDocument,
+  DocumentReply,
+  DocumentRequest,
+} from '../response/cached-document.js';
 import { DocumentBuilder, Pace, unlessFailed } from './document-builder.js';
 import { pathsOf, type ApiPath, type Operation } from './openapi-operations.js';
 import type { Parameter } from './openapi-parameters.js';
@@ -33,10 +38,10 @@ export class OpenApiV2 {
   readonly #head: SwaggerHead;
   readonly #parameters = new Map<Parameter, SwaggerParameter>();
   #generation = -1;
-  /** By media type: whoever asks while a document is being written gets the same one. */
+  /** Keyed by media type. Concurrent requests share one build. */
   readonly #documents = new Map<string, Promise<CachedDocument>>();
 
-  /** `version` is the server's, as in /version's gitVersion. */
+  /** `version` is the server's gitVersion. */
   constructor(catalog: Catalog, types: TypeRegistry, descriptions: Descriptions, version: string) {
     this.#catalog = catalog;
     this.#types = types;
@@ -44,7 +49,7 @@ export class OpenApiV2 {
     this.#head = { swagger: '2.0', info: { title: 'Kubernetes', version } };
   }
 
-  /** Throws 406. */
+  /** Throws a 406 error if the client accepts neither format. */
   async answer(request: DocumentRequest): Promise<DocumentReply> {
     const mediaType = mediaTypeFor(request.accept);
     if (this.#generation !== this.#catalog.generation) {
@@ -114,7 +119,10 @@ export class OpenApiV2 {
     };
   }
 
-  /** One object a parameter, so that the protobuf form can tell that it wrote it before. */
+  /**
+   * Returns the same object for the same parameter, so that the protobuf encoder can cache by
+   * identity.
+   */
   #parameter(parameter: Parameter): SwaggerParameter {
     let made = this.#parameters.get(parameter);
     if (made === undefined) {
@@ -155,7 +163,7 @@ export class OpenApiV2 {
   }
 }
 
-/** Throws 406. */
+/** Throws a 406 error if the client accepts neither format. */
 function mediaTypeFor(accept: string | undefined): typeof json | typeof protobuf {
   for (const { type, subtype } of clausesOf(
     accept === undefined || accept === '' ? '*/*' : accept,

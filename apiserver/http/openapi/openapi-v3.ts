@@ -1,11 +1,16 @@
-// /openapi/v3: an index of links, one a group version, and the document behind each. A link carries the
-// document's hash, so clients keep documents for ever and ask again only for those that changed.
+// Serves /openapi/v3: an index with one URL per group version, and the document for each. A URL
+// contains its document's hash, so clients cache documents indefinitely and fetch only those that
+// changed.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import type { Catalog } from '../../kinds/resource-registry.js';
 import type { Descriptions } from '../../schema/field-descriptions.js';
 import type { Resource, SchemaName } from '../../kinds/resource.js';
 import type { TypeRegistry } from '../../schema/type-registry.js';
-import { CachedDocument, type DocumentReply, type DocumentRequest } from '../response/cached-document.js';
+import {
+  CachedDocument,
+  type DocumentReply,
+  type DocumentRequest,
+} from '../response/cached-document.js';
 import { DocumentBuilder, Pace, unlessFailed } from './document-builder.js';
 import {
   pathsOf,
@@ -30,7 +35,7 @@ interface VersionDocument {
 }
 
 interface Known {
-  /** The catalog's generation for which it is right. */
+  /** The catalog generation for which the document is valid. */
   readonly generation: number;
   readonly made: Promise<VersionDocument>;
 }
@@ -46,7 +51,7 @@ export class OpenApiV3 {
   #index: Promise<CachedDocument> | undefined;
   #generation = -1;
 
-  /** `version` is the server's, as in /version's gitVersion. */
+  /** `version` is the server's gitVersion. */
   constructor(catalog: Catalog, types: TypeRegistry, descriptions: Descriptions, version: string) {
     this.#catalog = catalog;
     this.#types = types;
@@ -54,7 +59,10 @@ export class OpenApiV3 {
     this.#version = version;
   }
 
-  /** `path` is /openapi/v3, /openapi/v3/api/v1 or /openapi/v3/apis/G/V; `hash` its query parameter. Undefined: 404. */
+  /**
+   * Serves /openapi/v3, /openapi/v3/api/v1 or /openapi/v3/apis/GROUP/VERSION. `hash` is the query
+   * parameter. Returns undefined if the document does not exist.
+   */
   async answer(
     path: string,
     hash: string | null,
@@ -74,7 +82,7 @@ export class OpenApiV3 {
       return document.replyTagged(request, { 'Cache-Control': 'no-cache, private' });
     }
     if (hash !== document.hash) return document.movedTo(linkOf(page, document));
-    // The link of the index is for this content only: it may be kept for a year.
+    // A URL with the current hash always has this content, so clients may cache it indefinitely.
     await document.prepare(request);
     const headers = { 'Cache-Control': 'public, immutable', Expires: expiresFar };
     return document.replyTagged(request, headers);
@@ -127,7 +135,7 @@ export class OpenApiV3 {
     return (await known.made).document;
   }
 
-  /** Made anew only when a row or a type of the group changed, not with each change of the catalog. */
+  /** Rebuilds the document only if a resource or type of this group version has changed. */
   async #make(
     rows: readonly Resource[],
     before: Promise<VersionDocument> | undefined,
@@ -140,7 +148,9 @@ export class OpenApiV3 {
     return { rows, definitions, document };
   }
 
-  /** Put together from text: the same types and parameters come in many documents. */
+  /**
+   * Assembles the document from cached JSON, because types and parameters recur in many documents.
+   */
   async #write(
     rows: readonly Resource[],
     definitions: ReadonlyMap<SchemaName, SchemaNode>,
@@ -258,7 +268,7 @@ function isSame(
   if (known.rows.length !== rows.length || known.definitions.size !== definitions.size)
     return false;
   if (rows.some((row, index) => row !== known.rows[index])) return false;
-  // A list made for a custom resource is a new object each time; its row has been compared already.
+  // A custom resource's list schema is a new object each time, and its resource was compared above.
   return [...definitions].every(
     ([name, node]) => known.definitions.get(name) === node || name.endsWith('List'),
   );

@@ -1,7 +1,6 @@
-// The Swagger document (OpenAPI 2.0) as far as ours goes. Made in openapi-v2.ts, written as protobuf in
-// openapi-v2-protobuf.ts.
+// Types for the subset of Swagger (OpenAPI 2.0) that this server publishes.
 
-/** A schema, or another part that is told by its keywords. */
+/** A schema or another object that is described by its keywords. */
 export type SwaggerNode = Readonly<Record<string, unknown>>;
 
 export interface SwaggerParameter {
@@ -11,7 +10,7 @@ export interface SwaggerParameter {
   readonly required?: boolean;
   readonly uniqueItems?: boolean;
   readonly type?: string;
-  /** Body only. */
+  /** Set only for body parameters. */
   readonly schema?: SwaggerNode;
 }
 
@@ -38,7 +37,7 @@ export interface SwaggerPath {
   readonly parameters: readonly SwaggerParameter[];
 }
 
-/** What a document says of itself, before `paths` and `definitions`. */
+/** The fields of the document that precede `paths` and `definitions`. */
 export interface SwaggerHead {
   readonly swagger: string;
   readonly info: { readonly title: string; readonly version: string };

@@ -1,5 +1,5 @@
-// Schemas of the Swagger document in protobuf: gnostic's openapiv2 message `Schema`, and the maps, extensions and
-// untyped values that other messages have too. Unknown keywords become vendor extensions as YAML.
+// Encodes Swagger schemas as gnostic's openapiv2 `Schema` message, along with the maps, extensions
+// and untyped values that other messages share. `x-` keywords become vendor extensions in YAML.
 import type { Json } from '../../apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 import type { BackwardsWriter } from '../../schema/protobuf/wire-writer.js';
@@ -12,7 +12,7 @@ export class SwaggerSchemaWriter {
     this.writer = writer;
   }
 
-  /** A map as repeated {name = 1, value = 2}. */
+  /** Encodes a map as repeated {name = 1, value = 2} entries. */
   named<T>(field: number, values: Readonly<Record<string, T>>, write: (value: T) => void): void {
     for (const [name, value] of Object.entries(values).reverse())
       this.entry(field, name, () => {
@@ -34,10 +34,13 @@ export class SwaggerSchemaWriter {
     }
   }
 
-  /** An Any; its YAML form is enough. Clients compare that text, so it is in block style, as gnostic's. */
+  /**
+   * Encodes an Any by its YAML field only. Clients compare this text, so it uses block style, like
+   * gnostic.
+   */
   any(field: number, value: unknown): void {
     this.writer.nested(field, () => {
-      this.writer.text(2, stringifyYaml(value as Json)); // as: the document is JSON
+      this.writer.text(2, stringifyYaml(value as Json)); // Safe because the document is JSON.
     });
   }
 
@@ -56,7 +59,8 @@ export class SwaggerSchemaWriter {
 type KeywordWriter = (out: SwaggerSchemaWriter, value: unknown) => void;
 
 const asNode = (value: unknown): SwaggerNode =>
-  typeof value === 'object' && value !== null ? (value as SwaggerNode) : {}; // as: any object can be read by name
+  // Safe because any object can be indexed by name.
+  typeof value === 'object' && value !== null ? (value as SwaggerNode) : {};
 
 const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 

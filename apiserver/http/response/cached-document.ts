@@ -1,5 +1,5 @@
-// A finished document that many clients ask for again and again (discovery, OpenAPI): bytes, their ETag and
-// their gzip form, each made once. Answers 304 to a client that has it already.
+// A serialized document that clients request repeatedly, such as discovery or OpenAPI. Its ETag and
+// gzip encoding are each computed once, and conditional requests get 304.
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip, gzipSync } from 'node:zlib';
@@ -14,7 +14,7 @@ export interface DocumentRequest {
 
 export type DocumentReply = Extract<Reply, { type: 'bytes' }>;
 
-/** As for any answer of the server: smaller bodies are not worth packing. */
+/** As for other responses, smaller bodies are not worth compressing. */
 const gzipBytesMin = 128 * 1024;
 
 const nothing = new Uint8Array(0);
@@ -27,27 +27,27 @@ export class CachedDocument {
   #packed: Uint8Array | undefined;
   #packing: Promise<Uint8Array> | undefined;
 
-  /** `hash`: as below, if it is known. */
+  /** `hash` is the value of the `hash` getter, if it has already been computed. */
   constructor(bytes: Uint8Array, contentType: string, hash?: string) {
     this.bytes = bytes;
     this.contentType = contentType;
     this.#hash = hash;
   }
 
-  /** SHA-512 in upper-case hex, as the `hash` in /openapi/v3 links. */
+  /** The SHA-512 in upper-case hex, as used for `hash` in /openapi/v3 URLs. */
   get hash(): string {
     this.#hash ??= createHash('sha512').update(this.bytes).digest('hex').toUpperCase();
     return this.#hash;
   }
 
-  /** For long documents before they are sent: packs them beside the event loop. */
+  /** Compresses a large document off the event loop. Call it before `reply` or `replyTagged`. */
   async prepare(request: DocumentRequest): Promise<this> {
     if (this.#packed === undefined && this.#packs(request))
       this.#packed = await (this.#packing ??= pack(this.bytes));
     return this;
   }
 
-  /** Plain: no ETag, never 304. */
+  /** Builds a response without an ETag, which is never a 304. */
   reply(request: DocumentRequest, headers: Headers = {}): DocumentReply {
     const packs = this.#packs(request);
     return {
@@ -66,7 +66,7 @@ export class CachedDocument {
     return { type: 'bytes', code: 304, contentType: this.contentType, body: nothing, headers: all };
   }
 
-  /** For a link to what it was before. */
+  /** Builds a 301 redirect, for a request that names an outdated hash. */
   movedTo(url: string): DocumentReply {
     const headers = { Vary: 'Accept', ETag: `"${this.hash}"`, Location: url };
     return { type: 'bytes', code: 301, contentType: this.contentType, body: nothing, headers };
@@ -82,7 +82,7 @@ export class CachedDocument {
   }
 }
 
-/** RFC 9110 §13.1.2, weak comparison. */
+/** Evaluates If-None-Match with weak comparison (RFC 9110 §13.1.2). */
 function matchesTag(ifNoneMatch: string | undefined, tag: string): boolean {
   if (ifNoneMatch === undefined) return false;
   return ifNoneMatch

@@ -1,5 +1,6 @@
-// Server-side printing: one object, a list or a watch event as a meta.k8s.io Table. Rows are made from the
-// entries' finished JSON; that JSON itself goes into the answer when whole objects are asked for.
+// Server-side printing: converts an object, a list or a watch event to a meta.k8s.io Table. Rows
+// are built from the entries' serialized JSON, which is embedded unchanged for
+// `includeObject=Object`.
 import { badRequest } from '../../apimachinery/api-error.js';
 import { parseOwnJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../../apimachinery/kube-object.js';
@@ -24,16 +25,16 @@ export type IncludeObject = 'None' | 'Metadata' | 'Object';
 export interface TableOptions {
   readonly version: 'v1' | 'v1beta1';
   readonly includeObject: IncludeObject;
-  /** For ages. */
+  /** The current time, for the Age column. */
   readonly nowMs: number;
-  /** `scale` has columns of its own. */
+  /** The `scale` subresource has its own columns. */
   readonly subresource?: string | undefined;
 }
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** The `includeObject` query parameter. */
+/** Parses the `includeObject` query parameter. */
 export function parseIncludeObject(value: string | null): IncludeObject {
   if (value === null || value === '' || value === 'Metadata') return 'Metadata';
   if (value === 'None' || value === 'Object') return value;
@@ -52,11 +53,17 @@ export const tableOfList = (
   options: TableOptions,
 ): Uint8Array => Buffer.concat([...tableChunks(resource, page, options)]);
 
-/** Objects are parsed for their rows: so much of them, or of rows alone, between two chunks, however short the rows are. */
+/**
+ * The maximum input parsed per chunk, however short the rows are. Each row also counts as
+ * `rowOverheadBytes`.
+ */
 const bytesReadMax = 1024 * 1024;
 const bytesOfRow = 10 * 1024;
 
-/** Row by row as they are asked for: ten thousand Pods take a quarter of a second, and others want to be served. */
+/**
+ * Generates a Table lazily. Ten thousand Pods take a quarter of a second, which must not block
+ * other requests.
+ */
 export function* tableChunks(
   resource: Resource,
   page: ListPage,
@@ -81,7 +88,10 @@ export function* tableChunks(
   yield builder.take();
 }
 
-/** To know an object's place it must be read. Where that is too much for one turn, the page stays by name. */
+/**
+ * Sorts rows by the resource's custom order, which requires parsing every object. A page that is
+ * too large for one event-loop iteration stays in name order.
+ */
 function inRowOrder(resource: Resource, entries: readonly ListedEntry[]): readonly ListedEntry[] {
   const { rowOrder } = resource;
   if (rowOrder === undefined) return entries;
@@ -101,7 +111,7 @@ interface RowForm {
   readonly options: TableOptions;
 }
 
-/** The object's own bytes go into the row, cut, not printed again. */
+/** Writes a row, embedding the object's bytes without serializing them again. */
 function writeRow(builder: ChunkBuilder, form: RowForm, entry: ListedEntry): void {
   const { includeObject, version } = form.options;
   const { bytes } = entry;
@@ -121,10 +131,13 @@ function writeRow(builder: ChunkBuilder, form: RowForm, entry: ListedEntry): voi
   }
 }
 
-/** No built-in column shows managed fields; those of custom resources may show anything. */
+/**
+ * Parses an object for its cells. Built-in columns never show managedFields, so those are skipped,
+ * but CRD columns may show any field.
+ */
 function shownPart(resource: Resource, entry: ListedEntry, spans: MetadataSpans): JsonObject {
   const { bytes, isGrown } = entry;
-  // To parse what defaults have made large takes long.
+  // Reuse the parsed object if defaulting has made it large, because parsing it again is slow.
   const known = isGrown === true ? entry.read?.() : undefined;
   if (known !== undefined) return known;
   return parseEntry(
@@ -133,8 +146,8 @@ function shownPart(resource: Resource, entry: ListedEntry, spans: MetadataSpans)
 }
 
 /**
- * A watch event's whole line. Only the first event of a stream carries the columns. The bytes are kept with the
- * event: every watcher that asks for the same form gets the same buffer.
+ * Returns the complete line for a watch event. Only the first event of a stream carries the column
+ * definitions. The line is cached on the event and shared by watchers with the same options.
  */
 export function tableOfEvent(
   resource: Resource,
@@ -145,7 +158,7 @@ export function tableOfEvent(
   const form = `table/${options.version}/${options.includeObject}/${isFirst ? 'columns' : ''}`;
   const known = event.frames.get(form);
   if (known !== undefined) return known;
-  // An ERROR carries a Status, which is sent as it is.
+  // An ERROR event carries a Status, which is sent unconverted.
   const body =
     event.type === 'ERROR'
       ? decoder.decode(event.object.bytes)
@@ -172,7 +185,7 @@ function objectTable(
   return `${tableHead(JSON.stringify(metadata), definitions, options)}[${row}]}`;
 }
 
-/** Up to the rows. */
+/** Returns the JSON of a Table up to the value of `rows`. */
 const tableHead = (metadata: string, definitions: string, { version }: TableOptions): string =>
   `{"kind":"Table","apiVersion":"meta.k8s.io/${version}","metadata":${metadata},` +
   `"columnDefinitions":${definitions},"rows":`;
@@ -191,7 +204,7 @@ const definitionsOf = (columns: readonly Column[]): string =>
     })),
   );
 
-/** Up to the object. */
+/** Returns the JSON of a row up to its `object` field. */
 function rowHead({ resource, columns, options }: RowForm, object: JsonObject): string {
   const cells = columns.map((column) => {
     const cell = column.cell(object, options.nowMs);

@@ -1,4 +1,4 @@
-// Plain text, as Go's http.Error and the healthz handlers send it.
+// Plain-text responses in the format of Go's http.Error and the healthz handlers.
 import type { Reply } from '../request-context.js';
 
 const encoder = new TextEncoder();
@@ -11,5 +11,5 @@ export const textReply = (code: number, text: string): Reply => ({
   headers: { 'X-Content-Type-Options': 'nosniff' },
 });
 
-/** Go's answer for a path nobody registered. */
+/** The response of Go's ServeMux for an unregistered path. */
 export const noSuchPage = (): Reply => textReply(404, '404 page not found\n');

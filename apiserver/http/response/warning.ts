@@ -1,17 +1,17 @@
-// Warning headers (RFC 7234 §5.5): `299 - "text"`. A header holds one line of bytes, so text is made fit,
-// and there is a limit to how much of it clients must swallow (apiserver's warning recorder: 4 KiB in all).
+// Formats Warning headers (RFC 7234 §5.5) as `299 - "text"`. The text is sanitized to a single
+// line, and the total is limited to 4 KiB, as in apiserver's warning recorder.
 
 const textCharsMax = 1024;
 const headersBytesMax = 4096;
 
-/** Undefined: said already, or no room left. */
+/** Returns undefined if the warning is a duplicate or would exceed the size limit. */
 export function warningHeader(text: string, sent: readonly string[]): string | undefined {
   const line = text
     .slice(0, textCharsMax)
-    // Control characters end a header line.
+    // Control characters could terminate the header line.
     .replace(/[\u0000-\u001f\u007f]/g, ' ')
     .replace(/["\\]/g, '\\$&');
-  // Header values are bytes: UTF-8 goes out as it is, one character a byte.
+  // Header values are bytes, so pass each UTF-8 byte as one Latin-1 character.
   const header = `299 - "${Buffer.from(line, 'utf8').toString('latin1')}"`;
   const used = sent.reduce((sum, other) => sum + other.length, 0);
   return sent.includes(header) || used + header.length > headersBytesMax ? undefined : header;

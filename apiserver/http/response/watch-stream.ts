@@ -1,5 +1,5 @@
-// A watch on the wire: `{"type":...,"object":...}` a line, as events come. A frame is encoded once per form
-// and shared by all watchers; a client that stops reading is cut off. Read next: render.ts (the forms).
+// Streams watch events, one `{"type":...,"object":...}` frame per line. Each frame is encoded once
+// per format and shared by all watchers. A client that stops reading is disconnected.
 import type { Stop, WatchFrameEvent, WatchSink } from '../../storage/cache/watch-cache-types.js';
 import { laterTurn } from '../../../runtime/scheduler/yield.js';
 import type { Call, Output } from '../request-context.js';
@@ -7,16 +7,19 @@ import type { HttpResponse } from '../transport/types.js';
 import { drained } from './wait-for-drain.js';
 
 export interface OutputLimits {
-  /** More than this is not written before the client has read it. */
+  /** The number of buffered bytes at which a watch pauses until the client catches up. */
   readonly watchQueueBytesMax: number;
-  /** How long what is written waits for its reader. */
+  /** How long buffered data may stay unread before the client is disconnected. */
   readonly unreadMaxMs: number;
 }
 
-/** An event's whole line in one form, kept with the event. Tables send their columns with the first only. */
+/**
+ * Encodes an event as a complete frame and caches it on the event. Tables send their columns only
+ * with the first.
+ */
 export interface WatchForm {
   (event: WatchFrameEvent, isFirst: boolean): Uint8Array;
-  /** Of a line that takes more than one turn: until it is kept with the event. */
+  /** Encodes a large frame incrementally. Resolves once the frame is cached on the event. */
   readonly prepare?: (event: WatchFrameEvent) => Promise<unknown> | undefined;
 }
 
@@ -31,7 +34,7 @@ const heads: Readonly<Record<WatchFrameEvent['type'], Uint8Array>> = {
 };
 const tail = encoder.encode('}\n');
 
-/** `{"type":"ADDED","object":` + object + `}\n` */
+/** Wraps a serialized object as `{"type":"ADDED","object":...}` followed by a newline. */
 export function frameOf(type: WatchFrameEvent['type'], object: Uint8Array): Uint8Array {
   const head = heads[type];
   const frame = Buffer.allocUnsafe(head.length + object.length + tail.length);
@@ -42,17 +45,17 @@ export function frameOf(type: WatchFrameEvent['type'], object: Uint8Array): Uint
 }
 
 /**
- * What is written at once. Lines are shared by all who watch, but what is written is copied for each connection, with TLS
- * more than once: of a long line only a piece at a time.
+ * The maximum size of one write. Frames are shared by all watchers, but written bytes are copied
+ * per connection (more than once with TLS), so a long frame is written in pieces.
  */
 const pieceBytes = 64 * 1024;
 
-/** At the pace of its reader; one who stops reading is cut off. */
+/** A streaming response with backpressure. It disconnects a client that stops reading. */
 export class WatchOutput implements Output {
   readonly #call: Call;
   readonly #response: HttpResponse;
   readonly #limits: OutputLimits;
-  /** What waits for the reader of the pieces before it. */
+  /** Data that is queued until the client has read the previous pieces. */
   #rest: Uint8Array[] = [];
   #isEnding = false;
 
@@ -125,7 +128,7 @@ export interface WatchTask {
   readonly onEvents: (count: number) => void;
 }
 
-/** Runs a watch until its time is up, the server ends it, or the client goes. */
+/** Runs a watch until it times out, the server ends it or the client disconnects. */
 export function runWatch(call: Call, output: Output, task: WatchTask): void {
   new RunningWatch(call, output, task).begin();
 }
@@ -135,7 +138,7 @@ interface Preparing {
   readonly made: Promise<unknown>;
 }
 
-/** The first that is not ready. */
+/** Returns the first event that needs asynchronous encoding. */
 function firstOf(
   events: readonly WatchFrameEvent[],
   prepare: NonNullable<WatchForm['prepare']>,
@@ -171,7 +174,7 @@ class RunningWatch implements WatchSink {
 
   begin(): void {
     const stopFeed = this.#task.feed(this);
-    // The feed may have ended the watch before it could hand over its stop.
+    // The feed may have ended the watch before returning its stop function.
     if (this.#isOver) stopFeed();
     else this.#stopFeed = stopFeed;
   }
@@ -186,7 +189,7 @@ class RunningWatch implements WatchSink {
     return false;
   }
 
-  /** What takes many turns is made before anything is written: nothing else is sent in between. */
+  /** Encodes all large frames before writing any, so that nothing else is sent in between. */
   async #writeLater(
     events: readonly WatchFrameEvent[],
     { index, made }: Preparing,
@@ -194,7 +197,7 @@ class RunningWatch implements WatchSink {
   ): Promise<void> {
     await made;
     for (const event of events.slice(index + 1)) await prepare?.(event);
-    // All who watch the object have waited for the same.
+    // Yield, because all watchers of the object have awaited the same promise.
     await laterTurn();
     if (!this.#isOver) this.#write(events);
   }
@@ -229,7 +232,7 @@ class RunningWatch implements WatchSink {
   }
 }
 
-/** One line for every watcher of the same form. */
+/** Returns the event's frame, encoding it only once per format. */
 export function sharedFrame(
   event: WatchFrameEvent,
   form: string,
@@ -237,7 +240,7 @@ export function sharedFrame(
 ): Uint8Array {
   let frame = event.frames.get(form);
   if (frame === undefined) {
-    // An ERROR carries a Status, whatever form was asked for.
+    // An ERROR event carries a Status, which is sent unconverted.
     const { bytes } = event.object;
     frame = frameOf(event.type, event.type === 'ERROR' ? bytes : encode(bytes));
     event.frames.set(form, frame);

@@ -1,5 +1,5 @@
-// respond: writes a Reply. Head and small bodies leave in one write, big ones in chunks at the pace the
-// client reads, bigger than 128 KiB compressed when asked. Read next: watch-stream.ts (open-ended replies).
+// Writes a Reply to the response. Small bodies are sent in one write with the headers, and large
+// ones in chunks with backpressure. Bodies over 128 KiB are gzipped if the client accepts it.
 import { Readable } from 'node:stream';
 import { laterTurn } from '../../../runtime/scheduler/yield.js';
 import type { Call, Headers, Reply } from '../request-context.js';
@@ -10,15 +10,16 @@ import { drained } from './wait-for-drain.js';
 import { WatchOutput, type OutputLimits } from './watch-stream.js';
 
 /**
- * The rest of a body that nobody reads is dropped by node up to the request timeout, so that the client sends
- * it all and then finds the answer: closing at once would reset the connection under it. Not for more than this.
+ * Node.js discards an unread request body until the request timeout, so that the client can finish
+ * sending and then read the response; closing at once would reset the connection. If the body is
+ * larger than this, the connection is closed instead.
  */
 const droppedBytesMax = 64 * 1024 * 1024;
 
 /** Below this size compression costs more than it saves (apiserver's APIResponseCompression). */
 const compressedBytesMin = 128 * 1024;
 
-/** Who does not read has no more than this in memory: bytes are encrypted, and so copied, for each reader. */
+/** Bounds the memory held for a stalled client, because TLS encrypts a copy for each connection. */
 const pieceBytes = 128 * 1024;
 const wholeBytesMax = 2 * pieceBytes;
 
@@ -40,7 +41,8 @@ export async function writeReply(call: Call, reply: Reply, limits: OutputLimits)
       }
       takesBody = writeHead(call, reply.code, {
         ...(reply.code === 204 ? {} : { 'Content-Type': reply.contentType }),
-        // A 304 speaks of a body it does not carry; a 204 has none.
+        // A 204 has no body, and the Content-Length of a 304 would describe a body that is not
+        // sent.
         ...([204, 304].includes(reply.code) ? {} : { 'Content-Length': String(reply.body.length) }),
         ...reply.headers,
       });
@@ -68,8 +70,9 @@ export async function writeReply(call: Call, reply: Reply, limits: OutputLimits)
 }
 
 /**
- * Behind another answer of its connection a watch would only fill memory: a thousand may have been sent in one packet, and each keeps a
- * megabyte for its reader. False: the client has gone.
+ * Waits until a pipelined response reaches the front of its connection. A watch that started
+ * earlier would only buffer: one packet can hold a thousand requests, and each watch buffers up to
+ * a megabyte. Resolves to false if the client disconnects.
  */
 const comesToItsTurn = (response: HttpResponse): Promise<boolean> =>
   new Promise((resolve) => {
@@ -81,7 +84,7 @@ const comesToItsTurn = (response: HttpResponse): Promise<boolean> =>
     });
   });
 
-/** False: the response is whole, a body would have no place in it. */
+/** Writes the headers. Returns false if that completes the response, so that no body may follow. */
 function writeHead(call: Call, code: number, headers: Headers): boolean {
   const { request, response } = call;
   const isTooLong = !request.complete && !request.reset && declaredBytes(call) > droppedBytesMax;
@@ -97,7 +100,10 @@ function writeHead(call: Call, code: number, headers: Headers): boolean {
   return !response.writableEnded;
 }
 
-/** A mandatory object that was deleted counts on, without a uid, until it is made anew. */
+/**
+ * Builds the APF headers. A deleted mandatory object stays in effect, without a UID, until it is
+ * recreated.
+ */
 function fairnessHeaders({ flow, level }: Ticket): Headers {
   const [schemaUid, levelUid] = [flow.schema.uid, level.uid];
   if (schemaUid === undefined && levelUid === undefined) return {};
@@ -116,14 +122,17 @@ async function writeChunks(
   const { response } = call;
   for await (const chunk of chunks) {
     if (response.destroyed) return;
-    // A chunk may be short and yet have taken long to make.
+    // Yield even without backpressure, because a short chunk may have been slow to generate.
     if (response.write(chunk)) await laterTurn();
     else await taken(call, drained(response));
   }
   end(call);
 }
 
-/** The callback comes when the bytes are with the system, or when the connection is gone. */
+/**
+ * Writes chunks that share a buffer. The write callback fires once the OS has the bytes or the
+ * connection is closed.
+ */
 async function writeLentChunks(call: Call, chunks: Iterable<Uint8Array>): Promise<void> {
   const { response } = call;
   for (const chunk of chunks) {
@@ -137,13 +146,15 @@ async function writeLentChunks(call: Call, chunks: Iterable<Uint8Array>): Promis
       response.write(chunk, done);
     });
     await taken(call, written);
-    // Hundreds of lists would each have their next chunk made and encrypted in the same turn.
+    // Yield, so that hundreds of lists do not all build and encrypt a chunk in one iteration.
     await laterTurn();
   }
   end(call);
 }
 
-/** `piece`: until the client has it. Meanwhile it may be left for the sake of others. */
+/**
+ * Waits for the client to accept a chunk. Meanwhile APF may evict the request to free its seats.
+ */
 async function taken(call: Call, piece: Promise<void>): Promise<void> {
   const isThere = call.arrives?.(leave(call));
   await piece;
@@ -160,7 +171,10 @@ const leave = (call: Call) => (): void => {
   call.cut();
 };
 
-/** A stream takes many short chunks at once, and each may take long to make. */
+/**
+ * Yields between chunks, because a stream pulls many short chunks at once and each may be slow to
+ * generate.
+ */
 async function* inTurns(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for (const chunk of chunks) {
     yield chunk;
@@ -178,7 +192,7 @@ async function writeCompressed(
   contentType: string,
   chunks: Iterable<Uint8Array>,
 ): Promise<void> {
-  // One after the other: jest's loader fails where two ask for the same module at once.
+  // Import sequentially, because Jest's loader fails on concurrent imports of the same module.
   const { createGzip, constants } = await import('node:zlib');
   const { pipeline } = await import('node:stream/promises');
   const takesBody = writeHead(call, code, {
@@ -188,9 +202,9 @@ async function writeCompressed(
   });
   if (!takesBody) return;
   const source = Readable.from(inTurns(chunks), { objectMode: false });
-  // Level 1, as upstream: most of the gain at a fraction of the time.
+  // Use level 1, as upstream does. It gives most of the gain in a fraction of the time.
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
-  // Without the response: the pipeline would destroy it while node tells that it was aborted. Over HTTP/2 the stream is then never
-  // reset, and node sends empty frames for it without end.
+  // Keep the response out of the pipeline, which would destroy it while Node.js reports the abort.
+  // An HTTP/2 stream is then never reset, and Node.js sends empty frames for it forever.
   await pipeline(source, gzip, (zipped) => writeChunks(call, zipped));
 }

@@ -1,6 +1,6 @@
-// Answers for bytes that are no HTTP request, or one too slow or with too many headers: a bare status line and
-// the end of the connection, as Go's server does. What the client is still sending is read and dropped for a
-// moment, because closing on unread bytes resets the connection and the client would never see the answer.
+// Handles requests that are malformed, too slow or have too many headers. Like Go's server, it
+// sends a minimal response and closes the connection. It discards input for a short time first,
+// because closing with unread data resets the connection before the client sees the response.
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import { Socket } from 'node:net';
@@ -10,12 +10,13 @@ import type { HttpResponse } from './types.js';
 
 const lingerMs = 500;
 
-/** Whoever stands for a user of a hundred groups has a header for each. */
+/** A proxy or impersonating client sends one header per group, and a user may have hundreds. */
 export const headersMax = 2_000;
 
 /**
- * Node leaves out those beyond its limit without a word. Those of a proxy that say for whom it asks stand behind its client's, and without
- * them the request would be the proxy's own. `use`: is given requests with all their headers.
+ * Wraps `handler` so that requests with too many headers are rejected. Node.js silently drops the
+ * excess. A proxy's identity headers follow its client's headers, and without them the request
+ * would run as the proxy itself.
  */
 export function wholeHeadsOnly<Rest extends readonly unknown[]>(
   server: Server,
@@ -32,8 +33,9 @@ const tooManyHeaders = (): Error =>
   Object.assign(new Error('too many headers'), { code: 'HPE_HEADER_OVERFLOW' });
 
 /**
- * Nobody is there, or he has not finished to greet. An answer would wait for the end of a slow handshake, and then be read as that to
- * the client's first request, which is good.
+ * Errors that get no response, because the client has disconnected or is still in the TLS
+ * handshake. A response would be delivered after a slow handshake and be mistaken for the response
+ * to the client's first, valid request.
  */
 const withoutAnswer = new Set(['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT']);
 
@@ -43,10 +45,13 @@ const statusOf: Readonly<Record<string, string>> = {
   ERR_HTTP_REQUEST_TIMEOUT: '408 Request Timeout',
 };
 
-/** Of a client that says http:// here. */
+/** The error code when a client sends plain HTTP to the TLS port. */
 const inTheClear = 'ERR_SSL_HTTP_REQUEST';
 
-/** `answer`: on its way on this connection, or owed there. Once it has begun, nothing else may be written. */
+/**
+ * `response` is the one in progress or pending on this connection. Once it has started, nothing
+ * else may be written.
+ */
 export function refuseBrokenRequest(
   error: NodeJS.ErrnoException,
   socket: Duplex,
@@ -54,7 +59,7 @@ export function refuseBrokenRequest(
   answer: Pick<HttpResponse, 'headersSent' | 'req' | 'shouldKeepAlive'> | undefined,
 ): void {
   const { code = '' } = error;
-  // as: where Node keeps the connection below TLS
+  // Safe because Node.js keeps the underlying TCP socket in `_parent`.
   const { _parent: plain } = socket as { _parent?: Duplex };
   if (code === inTheClear && plain?.writable === true) {
     finish(plain, clock, '400 Bad Request', 'Client sent an HTTP request to an HTTPS server.\n');
@@ -69,7 +74,8 @@ export function refuseBrokenRequest(
   }
   socket.removeAllListeners('data');
   socket.resume();
-  // A request was whole, and is carried out: what is behind it, such as a body whose length was not told, does not change its answer.
+  // The request was complete and is being executed. Trailing bytes, such as a body without a
+  // declared length, must not change its response.
   if (answer?.req?.complete === true) {
     answer.shouldKeepAlive = false;
     return;

@@ -1,6 +1,6 @@
-// A request without a body still makes Node run a readable stream through its whole life: five callbacks and as
-// many trips through the tick queue, a twelfth of the time of a GET. Newer versions of Node spare it on request
-// (http.createServer's optimizeEmptyRequests); this does the same, by the same fields, where that is not there.
+// Skips the stream lifecycle for requests without a body. Node.js otherwise runs five callbacks
+// through the tick queue, which is a twelfth of the time of a GET. This sets the same fields as the
+// `optimizeEmptyRequests` option of newer Node.js versions.
 import type { IncomingMessage } from 'node:http';
 
 interface StreamState {
@@ -11,14 +11,14 @@ interface StreamState {
   closeEmitted: boolean;
 }
 
-/** Marks the body of a request that declares none as read to its end. */
+/** Marks the body as fully read if the request declares none. */
 export function endEmptyBody(request: IncomingMessage): void {
   const { headers } = request;
   if (headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined) return;
-  // as: fields of Node's own.
+  // Safe because these are Node's internal fields, and their presence is checked below.
   const insides = request as unknown as { _dumped: boolean; _readableState?: StreamState };
   const state = insides._readableState;
-  // Not the Node this was written for: it works without, only slower.
+  // Skip the optimization if this Node.js version has different internals.
   if (state?.endEmitted !== false) return;
   insides._dumped = true;
   state.ended = true;

@@ -1,5 +1,5 @@
-// What the pipeline needs of a request and its response, whichever protocol carries them. HTTP/1.1's are node's own objects as they
-// are; those of HTTP/2 are made in http2-adapter.ts.
+// The protocol-independent request and response interfaces that the filter chain uses. Node's
+// HTTP/1.1 objects satisfy them directly, and HTTP/2 streams go through an adapter.
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
@@ -8,26 +8,26 @@ export interface HttpRequest {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
   readonly headers: IncomingHttpHeaders;
-  /** Repeated headers apart, in the order sent. */
+  /** The values of repeated headers, separately and in the order sent. */
   readonly headersDistinct: NodeJS.Dict<string[]>;
   readonly socket: Socket;
-  /** The whole body was read. */
+  /** True once the whole body has been read. */
   readonly complete: boolean;
   on(event: 'data', listener: (chunk: Buffer) => void): unknown;
   once(event: 'end' | 'error' | 'close', listener: () => void): unknown;
-  /** Ends this request's stream and no other. Absent: the connection carries one answer at a time. */
+  /** Resets only this request's stream. Absent for HTTP/1.1, which has no multiplexing. */
   reset?(): void;
 }
 
 export interface HttpResponse extends Writable {
   readonly headersSent: boolean;
-  /** Absent, or null: the connection is busy with another response. */
+  /** Absent for HTTP/2. Null while the connection is busy with an earlier response. */
   readonly socket?: Socket | null;
-  /** What it answers. Absent: that does not share its connection. */
+  /** The corresponding request. Absent for HTTP/2. */
   readonly req?: Pick<HttpRequest, 'complete'>;
-  /** False: the connection ends behind it, and it says so. */
+  /** If false, the response sends `Connection: close` and the connection closes after it. */
   shouldKeepAlive?: boolean;
-  /** Ends the response where its status or method allows no body. */
+  /** Also ends the response if its status or method allows no body. */
   writeHead(code: number, headers: OutgoingHttpHeaders): unknown;
   flushHeaders(): void;
 }
