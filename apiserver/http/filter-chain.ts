@@ -1,5 +1,5 @@
-// The pipeline: every request passes these stages in this order, then a handler, in one straight line that waits only
-// for what really is asynchronous. Read next: listener.ts (who calls it).
+// The HTTP filter chain. Every request passes through these filters in order and then reaches the
+// handler. Only filters that return a promise are awaited.
 import type { Authenticator } from '../auth/authentication/authenticator.js';
 import type { Authorizer } from '../auth/authorization/authorizer.js';
 import type { Obstacles, Trace } from '../../store/index.js';
@@ -33,7 +33,7 @@ export interface PipelineParts {
   readonly obstacles?: Obstacles | undefined;
 }
 
-/** The result never throws. */
+/** The returned handler never rejects. */
 export function createPipeline(parts: PipelineParts, handler: Handler): Handler {
   const { trace, failures, obstacles } = parts;
   const stages = inOrder({
@@ -59,7 +59,7 @@ export function createPipeline(parts: PipelineParts, handler: Handler): Handler 
       const waits = stage(call);
       if (waits !== undefined) {
         await waits;
-        // Its client has left meanwhile: for nobody nothing is begun.
+        // Do not start more work if the client has disconnected in the meantime.
         if (call.isFinished) call.signal.throwIfAborted();
       }
       if (call.isTold) trace.mark?.('passed', { id: call.auditId, name, user: call.user });
@@ -70,7 +70,7 @@ export function createPipeline(parts: PipelineParts, handler: Handler): Handler 
       await pass(call);
       call.answer(await handler(call));
     } catch (error) {
-      // Nobody hears of what fails after its deadline.
+      // Errors after the deadline are dropped, because the client already has its response.
       if (!call.isAnswered) call.answer(replyTo(call, error, failures));
     }
     call.endWork();
@@ -83,7 +83,10 @@ export function createPipeline(parts: PipelineParts, handler: Handler): Handler 
     });
 }
 
-/** An error may hold what others have said; what cannot be told of it is a failure of ours, and not the end of the process. */
+/**
+ * An error can contain external data that fails to serialize. That is reported as an internal error
+ * instead of crashing the process.
+ */
 function replyTo(call: Call, error: unknown, failures: FailureLog): Reply {
   try {
     return failureReply(call, error, failures);
@@ -103,7 +106,10 @@ const readRequestInfo: Stage = (call) => {
   call.info = parseRequestInfo(call.method, path, call.search);
 };
 
-/** Both ends of its way; what lies between is marked where it happens. False: nobody wants to know. */
+/**
+ * Traces the start and end of a request; other steps are marked where they happen. Returns false if
+ * the request is not being traced.
+ */
 function follow(call: Call, trace: Trace): boolean {
   const { auditId: id, method, rawPath: path, search, userAgent } = call;
   const parent = traceParentOf(call.request.headers);
@@ -120,7 +126,7 @@ function follow(call: Call, trace: Trace): boolean {
   return true;
 }
 
-/** Of a Status, which is what refusals are. */
+/** Returns the message of a JSON Status response. */
 function messageOf(reply: Reply): string | undefined {
   if (reply.type !== 'bytes' || reply.contentType !== 'application/json') return undefined;
   const status: unknown = JSON.parse(Buffer.from(reply.body).toString());

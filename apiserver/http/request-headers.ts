@@ -1,25 +1,30 @@
-// What the head of a request says before anybody looks at what it asks for.
+// Helpers that read the request line and headers before routing.
 import { randomUUID } from 'node:crypto';
 import type { HttpRequest } from './transport/types.js';
 
-/** Every server must accept the absolute form (`GET https://host/path`, RFC 9112 §3.2.2). */
+/**
+ * Converts an absolute-form target (`GET https://host/path`), which servers must accept (RFC 9112
+ * §3.2.2), to origin form.
+ */
 export const originForm = (url: string): string =>
   url.startsWith('http') ? url.replace(/^https?:\/\/[^/?]*/, '') || '/' : url;
 
-/** The caller may name the audit id (kube-apiserver's WithAuditInit), if it is a plain token. */
+/**
+ * Uses the client's Audit-ID header if it is a simple token, like kube-apiserver's WithAuditInit.
+ */
 export function auditIdOf(request: HttpRequest): string {
   const given = request.headers['audit-id'];
   return typeof given === 'string' && /^[\w.:-]{1,64}$/.test(given) ? given : randomUUID();
 }
 
-/** Of its body; undefined: it does not say. */
+/** Returns the declared body size, or undefined if it is unknown. */
 export function declaredBytes({ headers }: HttpRequest): number | undefined {
   const declared = headers['content-length'];
   if (declared !== undefined) return Number(declared);
   return headers['transfer-encoding'] === undefined ? 0 : undefined;
 }
 
-/** Of the URL and of what the headers say. */
+/** Returns the combined size of the URL and the header values. */
 export function headBytes({ url = '', headers }: HttpRequest): number {
   let bytes = url.length;
   for (const name in headers) bytes += headers[name]?.length ?? 0;

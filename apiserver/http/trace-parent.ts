@@ -1,13 +1,13 @@
-// The headers `traceparent` and `tracestate`, by which a client says of what trace its request is a part. What is not written as the
-// standard has it (W3C Trace Context §3.2) counts as not sent.
+// Parses the `traceparent` and `tracestate` headers. A malformed header is treated as absent (W3C
+// Trace Context §3.2).
 import type { IncomingHttpHeaders } from 'node:http';
 import type { TraceParent } from '../../store/index.js';
 
-/** version-traceId-spanId-flags; later versions may say more after another dash. */
+/** Matches version-traceId-spanId-flags. Later versions may append further fields. */
 const form = /^([\da-f]{2})-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})(-.*)?$/;
 const isZero = (hex: string): boolean => /^0+$/.test(hex);
 const sampledFlag = 1;
-/** Whoever passes it on need not pass on more (§3.3.1.5). */
+/** The standard does not require a longer tracestate to be propagated (§3.3.1.5). */
 const stateCharactersMax = 512;
 
 export function traceParentOf(headers: IncomingHttpHeaders): TraceParent | undefined {

@@ -1,5 +1,6 @@
-// X.509 v3 certificates (RFC 5280) over P-256 keys: a CA, server and client certificates. node:crypto makes keys and signs; der-writer.ts
-// writes the rest. Imported only when something must be made. Read next: pki.ts (files).
+// Creates X.509 v3 CA, server and client certificates (RFC 5280) with P-256 keys. node:crypto
+// generates keys and signs, and the rest is encoded as DER here. This module is imported only when
+// a certificate is needed.
 import {
   createECDH,
   createHash,
@@ -25,7 +26,7 @@ import {
   type Der,
 } from './der-writer.js';
 
-/** PEM texts of a certificate and its key. */
+/** A certificate and its private key, in PEM. */
 export interface KeyPair {
   readonly certificate: string;
   readonly key: string;
@@ -62,7 +63,7 @@ interface Signer {
   readonly identifier: Der;
 }
 
-/** Of the authorities there are: reading a key's PEM takes ten times as long as signing with it. */
+/** Caches the parsed key of each CA, because parsing the PEM takes ten times as long as signing. */
 const signers = new WeakMap<KeyPair, Signer>();
 
 function signerOf(authority: KeyPair): Signer {
@@ -75,7 +76,7 @@ function signerOf(authority: KeyPair): Signer {
   return signer;
 }
 
-/** A self-signed CA. */
+/** Creates a self-signed CA. */
 export function createAuthority(commonName: string, validity: Validity): KeyPair {
   const keys = newKeys();
   const signer = { key: createPrivateKey(keys.pem), identifier: keyIdentifier(keys.publicKey) };
@@ -96,7 +97,7 @@ export function createAuthority(commonName: string, validity: Validity): KeyPair
   return authority;
 }
 
-/** A server certificate for host names and IP addresses. */
+/** Creates a server certificate for the given DNS names and IP addresses. */
 export function createServerCertificate(
   authority: KeyPair,
   authorityName: string,
@@ -110,7 +111,7 @@ export function createServerCertificate(
   ]);
 }
 
-/** A client certificate: CN is the user's name, each O one of its groups. */
+/** Creates a client certificate. The CN is the user name, and each O is a group. */
 export function createClientCertificate(
   authority: KeyPair,
   authorityName: string,
@@ -146,7 +147,7 @@ function createLeaf(
   });
 }
 
-/** What a request for a certificate gets: its own name, key and hosts, and the usages that were asked for. */
+/** The contents of a certificate for a CSR: its subject, public key, SANs and requested usages. */
 export interface Granted {
   readonly subject: Der;
   readonly publicKey: Der;
@@ -155,7 +156,7 @@ export interface Granted {
   readonly validity: Validity;
 }
 
-/** As Kubernetes names them: bits of keyUsage, counted from the first. */
+/** Maps Kubernetes usage names to keyUsage bit numbers. */
 const keyUsages: Readonly<Record<string, number>> = {
   signing: 0,
   'digital signature': 0,
@@ -169,7 +170,7 @@ const extendedUsages: Readonly<Record<string, string>> = {
   'client auth': ids.clientAuth,
 };
 
-/** PEM. Whatever it asks for, it is never an authority. */
+/** Signs a certificate for a CSR and returns it in PEM. The result is never a CA. */
 export function signRequested(authority: KeyPair, authorityName: string, granted: Granted): string {
   const signer = signerOf(authority);
   const { subject, publicKey, otherNames, usages, validity } = granted;
@@ -196,7 +197,7 @@ export function signRequested(authority: KeyPair, authorityName: string, granted
 interface Issue {
   readonly subject: Subject;
   readonly issuer: Subject;
-  /** The subject's. */
+  /** The subject's key pair. */
   readonly keys: NewKeys;
   readonly signingKey: KeyObject;
   readonly validity: Validity;
@@ -230,14 +231,16 @@ function issueTo({ validity, ...request }: IssueTo): string {
   return pem('CERTIFICATE', sequence(body, algorithm, signature));
 }
 
-/** 126 random bits below a 1: positive, and never shortened by leading zeros. */
+/**
+ * Returns 126 random bits after the bits 01, so that the number is positive and has a fixed length.
+ */
 function serialNumber(): Uint8Array {
   const bytes = randomBytes(16);
   bytes[0] = ((bytes[0] ?? 0) & 0x3f) | 0x40;
   return bytes;
 }
 
-/** One RDN a value, organisations first, as Go's pkix writes them. */
+/** Encodes one RDN per value, organizations first, as Go's pkix does. */
 function distinguishedName({ organizations = [], commonName }: Subject): Der {
   const named = (type: string, value: string): Der => set(sequence(identifier(type), text(value)));
   return sequence(
@@ -249,13 +252,13 @@ function distinguishedName({ organizations = [], commonName }: Subject): Der {
 const extension = (type: string, value: Der, isCritical = false): Der =>
   sequence(identifier(type), ...(isCritical ? [truth] : []), octets(value));
 
-/** A name, or an address as its bytes. */
+/** Encodes a SAN as a dNSName or an iPAddress. */
 const generalName = (host: string): Der =>
   isIP(host) === 0 ? renamed(2, Buffer.from(host)) : renamed(7, addressBytes(host));
 
 function addressBytes(address: string): Der {
   if (isIP(address) === 4) return Uint8Array.from(address.split('.'), Number);
-  // URL knows all forms (a dotted tail among them) but a zone, and writes the shortest.
+  // URL normalizes every IPv6 notation, including a dotted tail, but does not accept a zone.
   const plain = new URL(`http://[${address.replace(/%.*$/, '')}]`).hostname.slice(1, -1);
   const [head = [], tail = []] = plain.split('::').map((half) => half.split(':').filter(Boolean));
   const zeros = Array<string>(8 - head.length - tail.length).fill('0');
@@ -265,25 +268,31 @@ function addressBytes(address: string): Der {
   );
 }
 
-/** PEM of a key of its own. */
+/** Generates a standalone private key, in PEM. */
 export const newKey = (): string => newKeys().pem;
 
 interface NewKeys {
   /** SubjectPublicKeyInfo (RFC 5480 §2). */
   readonly publicKey: Der;
-  /** RFC 5915 §3, as a real cluster's kubeconfigs have it: fabric8's Java client takes a key of PKCS #8 for an RSA one. */
+  /**
+   * The SEC 1 format (RFC 5915 §3), as in a real cluster's kubeconfigs. fabric8's Java client
+   * assumes that a PKCS #8 key is RSA.
+   */
   readonly pem: string;
 }
 
 const algorithmOfKeys = sequence(identifier(ids.ecPublicKey), identifier(ids.p256));
 const secretBytes = 32;
 
-/** Out of bare numbers: OpenSSL's encoders take longer than making a key. A JWK of a new key is no way: its export can hang Node 20. */
+/**
+ * Encodes a new key from its raw numbers, because OpenSSL's encoders take longer than key
+ * generation. Exporting a new key as a JWK is not an option, because it can hang Node.js 20.
+ */
 function newKeys(): NewKeys {
   const pair = createECDH('prime256v1');
   const point = bits(pair.generateKeys());
   const secret = Buffer.alloc(secretBytes);
-  // It comes without leading zeros.
+  // The private key is returned without leading zeros, so pad it.
   const number = pair.getPrivateKey();
   secret.set(number, secretBytes - number.length);
   const curve = numbered(0, identifier(ids.p256));
@@ -294,7 +303,10 @@ function newKeys(): NewKeys {
   };
 }
 
-/** RFC 5280 §4.2.1.2, method 1 taken over the whole SubjectPublicKeyInfo: any stable digest will do. */
+/**
+ * Follows method 1 of RFC 5280 §4.2.1.2, but over the whole SubjectPublicKeyInfo. Any stable digest
+ * is allowed.
+ */
 const keyIdentifier = (publicKey: Der): Der => createHash('sha1').update(publicKey).digest();
 
 function pem(label: string, der: Der): string {

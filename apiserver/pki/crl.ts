@@ -1,15 +1,21 @@
-// Certificate revocation lists (RFC 5280, section 5): the serial numbers in them.
+// Extracts the revoked serial numbers from a CRL (RFC 5280 §5).
 //
 //   CertificateList: SEQUENCE { tbsCertList, signatureAlgorithm, signature }
-//   tbsCertList:     SEQUENCE { [INTEGER,] SEQUENCE, SEQUENCE, Time, [Time,] [SEQUENCE OF SEQUENCE { serial, … },] … }
+//   tbsCertList:     SEQUENCE { [INTEGER,] SEQUENCE, SEQUENCE, Time, [Time,]
+//                               [SEQUENCE OF SEQUENCE { serial, … },] … }
 import { contentOf, elementsOf, NotDer, tag, type Element } from './der-reader.js';
 
-/** `file`: PEM or DER. Serials as normalSerial gives them. Throws on what is no such list. */
+/**
+ * Parses a CRL in PEM or DER and returns its normalized serial numbers. Throws if the file is not a
+ * CRL.
+ */
 export function revokedSerials(file: Buffer): ReadonlySet<string> {
   try {
     return serialsIn(file);
   } catch (error) {
-    throw error instanceof NotDer ? new Error('no certificate revocation list in it') : error;
+    throw error instanceof NotDer
+      ? new Error('the file contains no certificate revocation list')
+      : error;
   }
 }
 
@@ -22,7 +28,7 @@ function serialsIn(file: Buffer): ReadonlySet<string> {
   const afterTimes = fields.findLastIndex(isTime) + 1;
   if (afterTimes === 0) throw new NotDer();
   const revoked = fields[afterTimes];
-  // A list without any leaves the field out.
+  // A CRL without revoked certificates omits the field.
   if (revoked?.type !== tag.sequence) return new Set();
   return new Set(
     elementsOf(revoked.content).map((entry) => {
@@ -32,5 +38,5 @@ function serialsIn(file: Buffer): ReadonlySet<string> {
   );
 }
 
-/** `hex`: in either case, with zeros in front or without. */
+/** Normalizes a hexadecimal serial number to lower case without leading zeros. */
 export const normalSerial = (hex: string): string => hex.toLowerCase().replace(/^0+/, '');

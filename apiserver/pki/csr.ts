@@ -1,6 +1,8 @@
-// What somebody asks for who wants a certificate (PKCS #10, RFC 2986): a name, a key, and perhaps hosts, signed with that key.
+// Parses certificate signing requests (PKCS #10, RFC 2986): a subject, a public key and optional
+// SANs, signed with that key.
 //
-//   SEQUENCE { SEQUENCE { version, subject, subjectPublicKeyInfo, [0] attributes }, algorithm, signature }
+//   SEQUENCE { SEQUENCE { version, subject, subjectPublicKeyInfo, [0] attributes },
+//              algorithm, signature }
 import { createPublicKey, verify } from 'node:crypto';
 import { pemBlocks } from '../apimachinery/pem.js';
 import {
@@ -18,12 +20,12 @@ export type SortOfName = 'DNS' | 'Email' | 'IP' | 'URI' | 'other';
 export interface CertificateRequest {
   readonly commonName: string;
   readonly organizations: readonly string[];
-  /** As they were sent: DER. */
+  /** The subject and public key, in their original DER encoding. */
   readonly subject: Buffer;
   readonly publicKey: Buffer;
-  /** The value of the extension subjectAltName. */
+  /** The value of the subjectAltName extension. */
   readonly otherNames: Buffer | undefined;
-  /** What sorts of names are in it. */
+  /** The types of the SANs in the request. */
   readonly sortsOfNames: ReadonlySet<SortOfName>;
 }
 
@@ -34,16 +36,19 @@ const hashes: Readonly<Record<string, string | null>> = {
   '1.2.840.10045.4.3.2': 'sha256',
   '1.2.840.10045.4.3.3': 'sha384',
   '1.2.840.10045.4.3.4': 'sha512',
-  // Ed25519 has its own.
+  // Ed25519 takes no separate hash algorithm.
   '1.3.101.112': null,
 };
 
-/** A thousand hosts, or the largest key there is. Of zeros alone each two bytes are an element. */
+/**
+ * Enough for a thousand hosts or the largest key. It bounds parsing, because every two zero bytes
+ * parse as an element.
+ */
 const pemLengthMax = 64 * 1024;
-/** Nobody's name is as long. */
+/** No legitimate subject is this long. */
 const subjectBytesMax = 16 * 1024;
 
-/** Undefined: it cannot be read, is too long, or is not signed with the key it names. */
+/** Returns undefined if the CSR is malformed, too long or not signed by its own key. */
 export function readCertificateRequest(pem: string): CertificateRequest | undefined {
   if (pem.length > pemLengthMax) return undefined;
   try {
@@ -57,13 +62,14 @@ export function readCertificateRequest(pem: string): CertificateRequest | undefi
 }
 
 /**
- * The groups that it asks for, whoever has signed it and however: another program may take signatures that are not taken here.
- * Undefined: nobody can say.
+ * Returns the organizations (groups) in a CSR, or undefined if its subject cannot be parsed. The
+ * signature is not checked, because an external signer may accept algorithms that this server does
+ * not.
  */
 export function organizationsAskedFor(pem: string): readonly string[] | undefined {
   try {
     const [block] = pemBlocks(pem);
-    // However long it is: what follows the subject is not looked at.
+    // No size limit is needed, because nothing after the subject is parsed.
     const [outer] = eachElement(Buffer.from(block?.content ?? '', 'base64'));
     const [info] = eachElement(contentOf(outer, tag.sequence));
     const [, subject] = eachElement(contentOf(info, tag.sequence));
@@ -74,8 +80,8 @@ export function organizationsAskedFor(pem: string): readonly string[] | undefine
 }
 
 /**
- * Whether it has the form of one. Whose signature is on it is asked before a certificate is made; so is what is too long to be looked at
- * now.
+ * Returns true if the DER is structurally a CSR. The signature, and requests that are too long to
+ * parse here, are checked before a certificate is issued.
  */
 export function isCertificateRequest(der: Buffer): boolean {
   if (der.length > pemLengthMax) return true;
@@ -100,7 +106,7 @@ function read(der: Buffer): CertificateRequest | undefined {
   const [method] = elementsOf(contentOf(algorithm, tag.sequence));
   const hash = hashes[dottedOf(contentOf(method, tag.identifier))];
   const key = createPublicKey({ key: publicKey.whole, format: 'der', type: 'spki' });
-  // The first byte counts the bits at the end that mean nothing: there are none.
+  // Skip the BIT STRING's count of unused bits, which is zero.
   const signed = contentOf(signature, tag.bits).subarray(1);
   if (hash === undefined || !verify(hash, info.whole, key, signed)) return undefined;
   const names = namesIn(subject);
@@ -119,7 +125,7 @@ function read(der: Buffer): CertificateRequest | undefined {
   };
 }
 
-/** By their tags in a GeneralName. */
+/** Maps GeneralName tags to SAN types. */
 const sortsOfNames: Readonly<Record<number, SortOfName>> = {
   0x81: 'Email',
   0x82: 'DNS',
@@ -129,7 +135,7 @@ const sortsOfNames: Readonly<Record<number, SortOfName>> = {
 
 const organization = '2.5.4.10';
 
-/** Type and text of a part of a name. */
+/** The OID and value of one attribute of a distinguished name. */
 type Part = readonly [type: string, text: string];
 
 const textsIn = (parts: readonly Part[], type: string): readonly string[] =>
@@ -145,12 +151,14 @@ function namesIn(subject: Element | undefined): readonly Part[] {
   );
 }
 
-/** Whoever reads the certificate later knows all these sorts of text: a group is one in each of them. */
+/**
+ * Decodes every string type that a verifier may later accept, so that no encoding can hide a group.
+ */
 function textOf(element: Element | undefined): string {
   const { type = 0, content = Buffer.alloc(0) } = element ?? {};
   const encoding = encodings[type];
   if (encoding === undefined) throw new NotDer();
-  // It has its bytes the other way round, and programs in Go leave out a zero at its end.
+  // A BMPString is big-endian, and Go drops a trailing NUL from it.
   return type === tag.wideText
     ? Buffer.from(content).swap16().toString('utf16le').replace(/\0$/, '')
     : content.toString(encoding);
@@ -168,7 +176,7 @@ const encodings: Readonly<Record<number, BufferEncoding>> = {
 const extensionRequest = '1.2.840.113549.1.9.14';
 const subjectAltName = '2.5.29.17';
 
-/** Among the extensions that are asked for. */
+/** Returns the subjectAltName from the requested extensions. */
 function otherNamesIn(attributes: Element | undefined): Buffer | undefined {
   for (const attribute of attributes === undefined ? [] : elementsOf(attributes.content)) {
     const [type, values] = elementsOf(contentOf(attribute, tag.sequence));

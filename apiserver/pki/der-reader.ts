@@ -1,11 +1,10 @@
-// DER, read: elements side by side, each with its type and what is in it. Writing it: der-writer.ts.
+// Parses DER into a sequence of tag-length-value elements.
 
 export const tag = {
   integer: 0x02,
   bits: 0x03,
   octets: 0x04,
   identifier: 0x06,
-  /** UTF-8. */
   text: 0x0c,
   digits: 0x12,
   printableText: 0x13,
@@ -13,7 +12,7 @@ export const tag = {
   plainText: 0x16,
   utcTime: 0x17,
   generalTime: 0x18,
-  /** UTF-16. */
+  /** BMPString, which is UTF-16. */
   wideText: 0x1e,
   sequence: 0x30,
   set: 0x31,
@@ -22,7 +21,7 @@ export const tag = {
 export interface Element {
   readonly type: number;
   readonly content: Buffer;
-  /** With type and length. */
+  /** The complete encoding, including the tag and length. */
   readonly whole: Buffer;
 }
 
@@ -30,13 +29,13 @@ export class NotDer extends Error {}
 
 export const elementsOf = (bytes: Buffer): readonly Element[] => [...eachElement(bytes)];
 
-/** Each is read when it is asked for: of zeros alone each two bytes are one. */
+/** Parses elements lazily, because every two zero bytes form an element. */
 export function* eachElement(bytes: Buffer): Generator<Element> {
   for (let at = 0; at < bytes.length;) {
     const start = at;
     const type = bytes[at] ?? 0;
     const first = bytes[at + 1] ?? 0x80;
-    // Above 127 the byte says in how many bytes the length follows.
+    // In the long form, the first byte gives the number of length bytes.
     const lengthBytes = first < 0x80 ? 0 : first - 0x80;
     const from = at + 2 + lengthBytes;
     if (first === 0x80 || lengthBytes > 4 || from > bytes.length) throw new NotDer();
@@ -47,13 +46,13 @@ export function* eachElement(bytes: Buffer): Generator<Element> {
   }
 }
 
-/** Throws NotDer for an element of another type, or none. */
+/** Returns an element's content. Throws DerError if it is missing or has another tag. */
 export function contentOf(element: Element | undefined, type: number): Buffer {
   if (element?.type !== type) throw new NotDer();
   return element.content;
 }
 
-/** `2.5.4.3` */
+/** Decodes an OID to dotted notation, such as `2.5.4.3`. */
 export function dottedOf(identifier: Buffer): string {
   const numbers: number[] = [];
   let number = 0;

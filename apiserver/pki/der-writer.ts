@@ -1,4 +1,4 @@
-// DER (ITU-T X.690): the values of which certificates are made, as bytes. Reading it: crl.ts.
+// Encodes the DER values (ITU-T X.690) that certificates are built from.
 
 export type Der = Uint8Array;
 
@@ -9,7 +9,7 @@ const lengthOf = (bytes: number): number[] => {
   return [0x80 | digits.length, ...digits];
 };
 
-/** A tag, the length of what follows, and that. */
+/** Encodes a tag, a length and the content. */
 export function tagged(tag: number, ...content: readonly Der[]): Der {
   const body = Buffer.concat(content);
   return Buffer.concat([Uint8Array.of(tag, ...lengthOf(body.length)), body]);
@@ -18,19 +18,22 @@ export function tagged(tag: number, ...content: readonly Der[]): Der {
 export const sequence = (...items: readonly Der[]): Der => tagged(0x30, ...items);
 export const set = (...items: readonly Der[]): Der => tagged(0x31, ...items);
 export const truth: Der = Uint8Array.of(0x01, 1, 0xff);
-/** Big-endian, the first bit its sign. */
+/** Encodes an INTEGER from big-endian two's complement bytes. */
 export const integer = (bytes: Der): Der => tagged(0x02, bytes);
 export const octets = (bytes: Der): Der => tagged(0x04, bytes);
 export const text = (value: string): Der => tagged(0x0c, Buffer.from(value));
-/** `unused`: bits at the end that do not count. */
+/** Encodes a BIT STRING. `unused` is the number of padding bits at the end. */
 export const bits = (bytes: Der, unused = 0): Der => tagged(0x03, Uint8Array.of(unused), bytes);
-/** [N], around whole values. */
+/** Wraps complete values in an EXPLICIT context-specific tag. */
 export const numbered = (tag: number, ...items: readonly Der[]): Der =>
   tagged(0xa0 | tag, ...items);
-/** [N] instead of a plain value's own tag. */
+/** Encodes primitive content with an IMPLICIT context-specific tag. */
 export const renamed = (tag: number, bytes: Der): Der => tagged(0x80 | tag, bytes);
 
-/** `2.5.29.17`: the first two numbers share a byte, of the others each byte but the last has its first bit set. */
+/**
+ * Encodes a dotted OID such as `2.5.29.17`. The first two arcs share a byte, and the others use
+ * base 128 with continuation bits.
+ */
 export function identifier(dotted: string): Der {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
   const bytes = rest.flatMap((number) => {
@@ -41,7 +44,7 @@ export function identifier(dotted: string): Der {
   return tagged(0x06, Uint8Array.of(first * 40 + second, ...bytes));
 }
 
-/** RFC 5280 §4.1.2.5: with two digits of the year until 2049. */
+/** Encodes a UTCTime through 2049 and a GeneralizedTime after that (RFC 5280 §4.1.2.5). */
 export function time(ms: number): Der {
   const digits = new Date(ms).toISOString().replace(/\.\d+|[-:T]/g, '');
   return digits < '2050'

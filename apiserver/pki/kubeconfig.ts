@@ -1,5 +1,5 @@
-// A kubeconfig: one cluster, one user, one context, certificates embedded. As a file it is readable by its owner only.
-// Read next: pki.ts.
+// Generates a kubeconfig with one cluster, user and context and with embedded certificates. The
+// file is readable only by its owner.
 import { dirname } from 'node:path';
 import { makeFolder } from '../../store/index.js';
 import type { KeyPair } from './certificates.js';
@@ -9,15 +9,16 @@ const base64 = (text: string): string => Buffer.from(text, 'utf8').toString('bas
 
 export interface KubeconfigParts {
   readonly url: string;
-  /** PEM: what the server's certificate is checked against. */
+  /** The CA bundle that verifies the server, in PEM. */
   readonly authority: string;
-  /** What the user is called in the file. */
+  /** The name of the user entry. */
   readonly user: string;
   readonly client: KeyPair;
 }
 
 export function kubeconfigText({ url, authority, user, client }: KubeconfigParts): string {
-  // It may hold anything, and `no` is none for YAML without quotes; JSON's are YAML's.
+  // Quote the name, because YAML would read a name such as `no` as a boolean. JSON strings are
+  // valid YAML.
   const name = JSON.stringify(user);
   return `apiVersion: v1
 kind: Config

@@ -1,6 +1,6 @@
-// Pki: the certificates a server runs with. Made at the first start, kept in <data-dir>/pki (0600), made
-// again when near expiry or when the server is to be reached under a name they do not carry.
-// Read next: certificates.ts (how they are made), kubeconfig.ts (who gets them).
+// Manages the server's CA, serving certificate and admin certificate. They are generated on first
+// start and stored in <data-dir>/pki with mode 0600. A certificate is reissued when it nears expiry
+// or lacks a required SAN.
 import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -10,24 +10,27 @@ import { makeFolder } from '../../store/index.js';
 import type { Granted, KeyPair, Subject, Validity } from './certificates.js';
 
 export interface Pki {
-  /** PEM: what clients trust. */
+  /** The CA certificate that clients trust, in PEM. */
   readonly authority: string;
   readonly serving: KeyPair;
-  /** CN=kubernetes-admin, O=system:masters. */
+  /** The admin client certificate (CN=kubernetes-admin, O=system:masters). */
   readonly admin: KeyPair;
-  /** PEM: signs the certificates of further users. */
+  /** The CA's private key in PEM, for signing further client certificates. */
   readonly authorityKey: string;
 }
 
 export interface PkiRequest {
-  /** Undefined: nothing is read or kept (a server in memory). */
+  /** If undefined, nothing is read or stored, as for an in-memory server. */
   readonly directory: string | undefined;
-  /** False: certificates found are used, new ones are not kept. */
+  /** If false, existing certificates are used but new ones are not stored. */
   readonly keep: boolean;
-  /** Names and addresses the server answers to. */
+  /** The DNS names and IP addresses that the serving certificate must cover. */
   readonly hosts: readonly string[];
   readonly nowMs: number;
-  /** What the server runs with already: made again where it is near expiry, but for the authority, which others know. */
+  /**
+   * The PKI in use. Its leaf certificates are renewed near expiry, but its CA is kept, because
+   * clients trust it.
+   */
   readonly known?: Pki;
 }
 
@@ -35,7 +38,7 @@ const dayMs = 24 * 3600 * 1000;
 const authorityDays = 3650;
 const leafDays = 365;
 const renewBeforeMs = 30 * dayMs;
-/** Clocks of clients may run behind. */
+/** Certificates are backdated, because client clocks may be behind. */
 const backdateMs = 3600 * 1000;
 export const authorityName = 'frontdesk-ca';
 export const adminName = 'kubernetes-admin';
@@ -90,7 +93,10 @@ const pkiOf = ({ authority, serving, admin }: Pairs): Pki => ({
   admin,
 });
 
-/** A client certificate of the server's authority: the common name is the user's, each organisation a group. */
+/**
+ * Issues a client certificate from the server's CA. The common name is the user, and each
+ * organization is a group.
+ */
 export async function issueClientCertificate(
   { authority, authorityKey }: Pki,
   subject: Subject,
@@ -103,7 +109,7 @@ export async function issueClientCertificate(
 
 export type SignRequested = (granted: Granted) => Promise<string>;
 
-/** Of what a CertificateSigningRequest asks for. */
+/** Returns a function that signs CSRs with the server's CA. */
 export function signerWith({ authority, authorityKey }: Pki): SignRequested {
   const pair = { certificate: authority, key: authorityKey };
   return async (granted) => {
@@ -156,7 +162,7 @@ export function covers(pair: KeyPair, hosts: readonly string[]): boolean {
 const read = (directory: string, name: string): Promise<KeyPair | undefined> =>
   readPair(join(directory, `${name}.crt`), join(directory, `${name}.key`));
 
-/** Undefined: one of the files is missing. */
+/** Returns undefined if either file is missing. */
 export async function readPair(
   certificatePath: string,
   keyPath: string,
@@ -171,14 +177,14 @@ export async function readPair(
     createPrivateKey(key);
   } catch (cause) {
     throw new Error(
-      `${certificatePath} and ${keyPath} are not a certificate and its key; remove them to have new ones made`,
+      `${certificatePath} and ${keyPath} are not a valid certificate and key; remove them to generate new ones`,
       { cause },
     );
   }
   return { certificate, key };
 }
 
-/** Undefined: there is no such file. */
+/** Returns undefined if the file does not exist. */
 export async function readIfThere(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
@@ -198,9 +204,9 @@ async function keep(directory: string, name: string, pair: KeyPair): Promise<voi
   ]);
 }
 
-/** Readable by its owner only, and never half written. */
+/** Atomically writes a file that only its owner can read. */
 export async function writePrivate(path: string, text: string): Promise<void> {
-  // Servers that start side by side may write the same file.
+  // Use a unique temporary name, because servers that start together may write the same file.
   const draft = `${path}.${randomUUID()}.new`;
   try {
     await writeFile(draft, text, { mode: 0o600 });

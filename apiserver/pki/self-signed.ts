@@ -1,6 +1,7 @@
-// SelfSigned: a certificate for who names none (--auto-tls, --peer-auto-tls, an empty --cert-dir), which encrypts but proves
-// nothing to who does not know it. Kept where etcd and kube-apiserver keep their own, so that clients can be given the file to
-// trust: it holds the throw-away authority too.
+// Generates a certificate when none is configured (--auto-tls, --peer-auto-tls or an empty
+// --cert-dir). It provides encryption, but authenticates the server only to clients that trust the
+// file. The file includes the throwaway CA and is stored where etcd and kube-apiserver store
+// theirs.
 import { dirname } from 'node:path';
 import { makeFolder } from '../../store/index.js';
 import type { KeyPair } from './certificates.js';
@@ -12,11 +13,11 @@ export interface SelfSignedRequest {
   readonly commonName: string;
   readonly hosts: readonly string[];
   readonly nowMs: number;
-  /** Undefined: not kept. */
+  /** If undefined, the certificate is not stored. */
   readonly paths: { readonly certificate: string; readonly key: string } | undefined;
 }
 
-/** The certificate is followed by its issuer. */
+/** Loads or generates the key pair. Its PEM holds the certificate followed by the CA. */
 export async function openSelfSigned(request: SelfSignedRequest): Promise<KeyPair> {
   const { hosts, nowMs, paths } = request;
   const found = paths ? await readPair(paths.certificate, paths.key) : undefined;

@@ -1,5 +1,5 @@
-// The names a server's certificate must carry: those pods use for the `kubernetes` Service, the machine's
-// own, and the addresses it listens on.
+// Computes the SANs of the serving certificate: the names of the `kubernetes` Service, the host
+// name and the listen addresses.
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 
@@ -24,21 +24,24 @@ export function servingHosts(
   ];
 }
 
-/** A machine with more has them from its containers. */
+/** A host with more addresses than this gets them from its containers. */
 const addressesMax = 32;
 
-/** Those of this machine that others may know; link-local ones mean something else on each of its networks. */
+/**
+ * Returns the host's external addresses. Link-local addresses are excluded, because they are
+ * ambiguous across networks.
+ */
 const reachableAddresses = (): readonly string[] =>
   Object.values(networkInterfaces())
     .flatMap((all) => all ?? [])
     .filter(({ internal, address }) => !internal && !/^(169\.254\.|fe80:)/i.test(address))
     .map(({ address }) => address);
 
-/** 0.0.0.0 and :: mean every address; no certificate can name those. */
+/** Returns true for a wildcard bind address, which cannot be a SAN. */
 export const isUnspecified = (address: string): boolean =>
   address === '0.0.0.0' || address === '::' || address === '';
 
-/** 10.0.0.0/24 -> 10.0.0.1, the address of the Service `kubernetes`. */
+/** Returns the address of the `kubernetes` Service in a range, such as 10.0.0.1 for 10.0.0.0/24. */
 export function firstAddress(range: string): string | undefined {
   const [network = ''] = range.split('/');
   if (isIP(network) === 4) {

@@ -1,17 +1,18 @@
-// Whom a certificate names. Everybody who decides by a certificate asks here: two readers that differ in one name are a way in.
+// Extracts the identity from a certificate subject. All certificate-based decisions use this
+// function, because parsers that disagree about a name would allow a bypass.
 
 export interface SubjectNames {
-  /** '' : none. The last one counts where there are several, as in Go. */
+  /** Empty if there is none. If there are several, the last one wins, as in Go. */
   readonly commonName: string;
   readonly organizations: readonly string[];
-  /** Another person of the same name has another. */
+  /** UIDs distinguish users that have the same name. */
   readonly uids: readonly string[];
 }
 
-/** Kubernetes' own. */
+/** The OID that Kubernetes defines for a user's UID. */
 const uidAttribute = '1.3.6.1.4.1.57683.2';
 
-/** `subject`: as node's certificates have it, `{ CN: 'a', O: ['b', 'c'] }`. */
+/** `subject` is in Node's format, such as `{ CN: 'a', O: ['b', 'c'] }`. */
 export function subjectNames(subject: unknown): SubjectNames {
   const texts = (key: string): readonly string[] => {
     const value: unknown =

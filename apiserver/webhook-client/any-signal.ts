@@ -1,8 +1,8 @@
-// Work that ends with any of several signals. AbortSignal.any would leave something of each call with a signal that lives as long as the
-// server: 75 bytes, millions of times.
+// Combines abort signals for the duration of one task. AbortSignal.any would leak 75 bytes per call
+// on a signal that lives as long as the server, over millions of calls.
 import { setMaxListeners } from 'node:events';
 
-/** The signal of `work` aborts with the first of `ends`, and for its reason. */
+/** Runs `work` with a signal that aborts when any of `signals` does, with the same reason. */
 export async function withEnds<T>(
   ends: readonly AbortSignal[],
   work: (signal: AbortSignal) => Promise<T>,
@@ -12,7 +12,7 @@ export async function withEnds<T>(
     const end = (): void => {
       over.abort(signal.reason);
     };
-    // Many calls may end with the same; that is no leak.
+    // Many concurrent calls may listen to one signal, which is not a leak.
     setMaxListeners(0, signal);
     signal.addEventListener('abort', end, { once: true });
     if (signal.aborted) end();

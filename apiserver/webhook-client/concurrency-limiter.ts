@@ -1,22 +1,30 @@
-// Lane: so many at a time, the others wait in line, and leave it when they are given up. Those for whom they wait take turns: who has
-// much to ask is in nobody's way but his own. When nobody leaves for a while, since somebody's calls all take their time, who has nothing
-// inside goes beside the lane, where there is room.
+// Limits concurrent webhook calls. Excess calls are queued per fairness key and served round-robin,
+// so a heavy user delays only itself. If no call finishes for a while, because one user's calls are
+// all slow, each key without an active call may use an overflow slot.
 import { ApiError, tooManyRequests } from '../apimachinery/api-error.js';
 
-/** Of all that wait: more than ever do for a good reason. */
+/** The memory limit for all queued calls, which legitimate load does not reach. */
 const waitingBytesMax = 256 * 1024 * 1024;
-/** What a call holds that asks nothing. */
+/** The fixed overhead charged for each queued call. */
 const bytesBeside = Math.floor(waitingBytesMax / 10_000);
-/** Of calls that have waited too long, and as many again of those who have no other among them. */
+/**
+ * The limit on calls admitted after waiting too long. It is doubled for keys that have no such call
+ * yet.
+ */
 const overdueMax = 256;
 const retryAfterSeconds = 1;
-/** So long nobody has left the lane. While somebody does, turns come soon, and with them a connection that is there. */
+/**
+ * The limiter counts as stuck if no slot was released for this long. Until then waiting is better,
+ * because a released slot comes with an open connection.
+ */
 const stuckMs = 1_000;
 
 export interface Wait {
-  /** That are held meanwhile. */
+  /** The memory that the call retains while it is queued. */
   readonly bytes?: number;
-  /** So long it waits at most, and then it goes in although there is no room. Undefined: until there is some. */
+  /**
+   * After this time the call is admitted even without a free slot. If undefined, it waits for one.
+   */
   readonly patienceMs?: number | undefined;
 }
 
@@ -31,11 +39,14 @@ interface Line {
   bytes: number;
 }
 
-/** Nobody was asked, for there was no room to wait. That is no failure of the webhook's, and nothing may pass over it. */
+/**
+ * Returns true if a call was rejected because the queue was full. The webhook did not fail, so this
+ * error must never fail open.
+ */
 export const isTurnedAway = (error: unknown): error is ApiError =>
   error instanceof ApiError && error.reason === 'TooManyRequests';
 
-/** Calls under way, by whom they are for. */
+/** Counts active calls by fairness key. */
 class Calls {
   readonly #of = new Map<string, number>();
   count = 0;
@@ -56,19 +67,19 @@ export class Lane {
   readonly #max: number;
   readonly #withBesideMax: number;
   readonly #inside = new Calls();
-  /** They take nobody's place in the lane, or beside it. */
+  /** Calls admitted after waiting too long. They use neither regular nor overflow slots. */
   readonly #overdue = new Calls();
   #waitingBytes = 0;
-  /** Places in the lane that were given up. */
+  /** The number of regular slots released so far, which is used to detect progress. */
   #left = 0;
-  /** None was for a while. */
+  /** True if no regular slot has been released for `stuckMs`. */
   #isStuck = false;
-  /** Those for whom it is looked, after a while, whether anybody has left. */
+  /** Keys with a pending check for whether the limiter is stuck. */
   readonly #watched = new Set<string>();
-  /** By whom it is for, in the order in which they came. The first is next. */
+  /** The FIFO queue of each key. The first queue is served next. */
   readonly #lines = new Map<string, Line>();
 
-  /** `besideMax`: so many more at a time, one of each. */
+  /** `maxOverflow` is the number of overflow slots. Each key can use at most one. */
   constructor(max: number, besideMax = 0) {
     this.#max = max;
     this.#withBesideMax = max + besideMax;
@@ -79,8 +90,9 @@ export class Lane {
   }
 
   /**
-   * Who has entered leaves once, and names the same. Rejects with the signal's reason, or with what isTurnedAway tells when those who
-   * wait hold too much, and most of it is for the same.
+   * Acquires a slot, which must be released exactly once with the same key. Rejects with the
+   * signal's reason, or with an `isQueueFull` error if the queues exceed their memory limit and
+   * this key holds the most.
    */
   async enter(signal: AbortSignal, whom = '', { bytes = 0, patienceMs }: Wait = {}): Promise<void> {
     signal.throwIfAborted();
@@ -91,7 +103,7 @@ export class Lane {
     await new Promise<void>((resolve, reject) => {
       const giveUp = (): void => {
         this.#drop(whom, waiting);
-        reject(signal.reason as Error); // as: an AbortSignal of ours has no other
+        reject(signal.reason as Error); // Safe because this server aborts signals only with Errors.
       };
       const waiting: Waiting = {
         bytes: bytes + bytesBeside,
@@ -112,7 +124,7 @@ export class Lane {
   }
 
   leave(whom = ''): void {
-    // Whichever has ended: the others of his keep their places.
+    // Release an overdue slot first, whichever call ended, so that the key keeps its regular slots.
     if (this.#overdue.has(whom)) {
       this.#overdue.change(whom, -1);
       return;
@@ -135,7 +147,7 @@ export class Lane {
     return count < this.#max || (count < this.#withBesideMax && !this.#inside.has(whom));
   }
 
-  /** Where he waits and has nothing inside. */
+  /** Schedules a check for a stuck limiter, if the key has queued calls but no active one. */
   #callSoon(whom: string): void {
     if (this.#withBesideMax === this.#max || this.#watched.has(whom)) return;
     if (this.#inside.has(whom) || !this.#lines.has(whom)) return;
@@ -150,13 +162,13 @@ export class Lane {
     AbortSignal.timeout(stuckMs).addEventListener('abort', look, { once: true });
   }
 
-  /** The first one of a line, if there is any. */
+  /** Admits the first queued call of a key, if there is one. */
   #call(whom: string): void {
     const line = this.#lines.get(whom);
     const [first] = line?.waiting ?? [];
     if (line === undefined || first === undefined) return;
     this.#let(whom, first, this.#inside);
-    // Now it is the others' turn.
+    // Move the key to the back of the round-robin order.
     if (this.#lines.delete(whom)) this.#lines.set(whom, line);
   }
 
@@ -167,8 +179,8 @@ export class Lane {
   }
 
   /**
-   * Whoever still waits then, and sooner where nothing moves: those inside may be waiting for him, as they do when a webhook writes what
-   * it is asked about itself.
+   * Admits a call that is still queued after `maxWaitMs`, or earlier if there is no progress. The
+   * active calls may be waiting for it, as when a webhook writes objects that it also intercepts.
    */
   #callAfter(patienceMs: number, whom: string, waiting: Waiting): void {
     const before = this.#left;
@@ -203,7 +215,7 @@ export class Lane {
     if (line.waiting.size === 0) this.#lines.delete(whom);
   }
 
-  /** The last one of the line that holds most. */
+  /** Rejects the newest call in the queue that holds the most memory. */
   #refuseOne(): void {
     const [whom, { waiting }] = [...this.#lines].reduce((most, one) =>
       one[1].bytes > most[1].bytes ? one : most,
@@ -214,6 +226,6 @@ export class Lane {
 
   #refuse(whom: string, waiting: Waiting): void {
     this.#drop(whom, waiting);
-    waiting.refuse(tooManyRequests('too many calls wait for a webhook', retryAfterSeconds));
+    waiting.refuse(tooManyRequests('too many calls are queued for a webhook', retryAfterSeconds));
   }
 }

@@ -1,4 +1,4 @@
-// Conversion webhooks: objects of a custom resource in another version, as many as there are in one call.
+// Calls CRD conversion webhooks, sending the objects in batches.
 import { ApiError, quote } from '../apimachinery/api-error.js';
 import { linesOf } from '../apimachinery/validation/field-error.js';
 import { equalJson, stringifyJson } from '../apimachinery/json/json.js';
@@ -19,7 +19,7 @@ export interface ConversionWebhook {
   readonly reviewVersions: readonly string[];
 }
 
-/** Throws ApiError. */
+/** Converts the objects to `apiVersion`. Throws an ApiError if that fails. */
 export type ConvertByWebhook = (
   webhook: ConversionWebhook,
   objects: readonly KubeObject[],
@@ -29,13 +29,13 @@ export type ConvertByWebhook = (
 
 const reviewKinds = ['v1', 'v1beta1'];
 const timeoutMs = 30_000;
-/** Of one call: a list of more takes several. */
+/** The limits for one ConversionReview. A longer list takes several calls. */
 const objectsMax = 500;
 const charactersMax = 1024 * 1024;
 
 interface Batch {
   readonly objects: readonly KubeObject[];
-  /** Each object's JSON. */
+  /** The JSON of each object. */
   readonly texts: readonly string[];
 }
 
@@ -80,7 +80,7 @@ export const convertBy =
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
       const what = error instanceof Misfit ? 'returned' : 'failed:';
-      // The real server does not classify it either: 500, no reason, the bare text.
+      // kube-apiserver also returns this as a 500 without a reason.
       const { apiVersion: from = '', kind = '' } = objects[0] ?? {};
       throw new ApiError(500, '', `conversion webhook for ${from}, Kind=${kind} ${what} ${why}`, {
         cause: error,
@@ -88,7 +88,7 @@ export const convertBy =
     }
   };
 
-/** What was returned is not what was asked for. */
+/** The webhook returned objects that do not match the request. */
 class Misfit extends Error {}
 
 interface Asked {
@@ -113,7 +113,7 @@ function readConverted(answer: Json, asked: Asked): readonly KubeObject[] {
   return objects.map((object, index) => settled(converted[index] ?? {}, object, apiVersion));
 }
 
-/** Of v1beta1 neither kind nor uid are looked at. */
+/** For v1beta1, neither the kind nor the UID is checked. */
 function responseOf(answer: Json, { version, uid }: Asked): JsonObject {
   const review = isJsonObject(answer) ? answer : {};
   const isV1 = version === 'v1';
@@ -129,7 +129,10 @@ function responseOf(answer: Json, { version, uid }: Asked): JsonObject {
   return response;
 }
 
-/** Of its metadata a webhook may change labels and annotations only. */
+/**
+ * Validates a converted object and restores its metadata. A webhook may change only labels and
+ * annotations.
+ */
 function settled(object: JsonObject, before: KubeObject, apiVersion: string): KubeObject {
   const { kind, metadata } = before;
   const given = text(object, 'apiVersion');
@@ -156,7 +159,7 @@ function settled(object: JsonObject, before: KubeObject, apiVersion: string): Ku
   return { ...object, apiVersion, kind, metadata: kept };
 }
 
-/** Nobody else looks at them when an object is read. */
+/** Validates changed labels or annotations, because the read path does not validate them later. */
 function textsOf(value: Json, name: 'labels' | 'annotations'): Record<string, string> {
   if (!isJsonObject(value))
     throw new Misfit(
@@ -167,7 +170,7 @@ function textsOf(value: Json, name: 'labels' | 'annotations'): Record<string, st
       throw new Misfit(
         `invalid metadata: metadata.${name}[${key}] must be a string, but is ${goKind(each)} in converted object`,
       );
-  const texts = value as Record<string, string>; // as: just seen
+  const texts = value as Record<string, string>; // Safe because every value was checked above.
   const errors =
     name === 'labels'
       ? validateLabels(texts, 'metadata.labels')
@@ -176,7 +179,7 @@ function textsOf(value: Json, name: 'labels' | 'annotations'): Record<string, st
   return texts;
 }
 
-/** As Go names what its decoder makes of any JSON. */
+/** Returns the Go type that a JSON value decodes to. */
 function goKind(value: Json | undefined): string {
   if (value === null || value === undefined) return '<nil>';
   if (Array.isArray(value)) return '[]interface {}';

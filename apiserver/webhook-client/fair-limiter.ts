@@ -1,14 +1,15 @@
-// FairLane: so many at a time. The others wait by whence they come, and addresses take turns. Of the connections of one address it is
-// now the newest, now the oldest and now one that had turns before: whoever sends much, by one connection or by many, waits behind
-// his own, and nobody for ever. When too many wait it is his that go.
+// A concurrency limiter that queues fairly by client. Addresses are served round-robin. Within an
+// address it rotates between the newest connection, the oldest, and one that was served before. A
+// heavy client therefore delays only itself, with one connection or many, and no waiter starves.
+// When the queue is full, the heaviest client's waiters are rejected.
 
-/** Connections that are known to have had a turn. */
+/** The number of recently served connections to remember. */
 const rememberedMax = 10_000;
 
-/** Whence something comes. */
+/** Identifies the client of a request. */
 export interface Sender {
   readonly address: string;
-  /** No other has the same, at whatever address. */
+  /** A connection ID that is unique across all addresses. */
   readonly connection: string;
 }
 
@@ -19,14 +20,14 @@ interface Waiting {
 
 interface Connection {
   readonly id: string;
-  /** In the order in which they came. */
+  /** In arrival order. */
   readonly waiting: Waiting[];
 }
 
 class Address {
-  /** In the order in which they came; none of them had a turn. */
+  /** Connections that have not been served yet, in arrival order. */
   readonly #fresh: Connection[] = [];
-  /** Those that had; the next one first. */
+  /** Connections that have been served before. The first is next. */
   readonly #served: Connection[] = [];
   #turns = 0;
   count = 0;
@@ -39,7 +40,7 @@ class Address {
     this.count += 1;
   }
 
-  /** One of them, and of which connection it is. */
+  /** Dequeues the next waiter and returns it with its connection ID. */
   take(): readonly [string, Waiting | undefined] {
     const next = this.#next();
     const first = next?.waiting.shift();
@@ -48,7 +49,10 @@ class Address {
     return [next?.id ?? '', first];
   }
 
-  /** The last one of the connection that has most. Of several that is one in the middle: it is furthest from its turn. */
+  /**
+   * Removes the last waiter of the connection with the longest queue. Ties go to the middle of the
+   * list, which is furthest from being served.
+   */
   drop(): Waiting | undefined {
     const all = this.#all;
     const middle = all.length >> 1;
@@ -81,9 +85,9 @@ export class FairLane {
   readonly #waitingMax: number;
   #inside = 0;
   #waiting = 0;
-  /** The first is served next. */
+  /** The first address is served next. */
   readonly #addresses = new Map<string, Address>();
-  /** Connections, the one that had its last turn first. */
+  /** Recently served connections, least recent first. */
   readonly #hadTurn = new Set<string>();
 
   constructor(insideMax: number, waitingMax: number) {
@@ -91,7 +95,10 @@ export class FairLane {
     this.#waitingMax = waitingMax;
   }
 
-  /** Who has entered leaves once. Rejects when too many wait, also while waiting. */
+  /**
+   * Acquires a slot, which must be released exactly once. Rejects if the queue overflows, which can
+   * also happen while waiting.
+   */
   async enter({ address: name, connection }: Sender): Promise<void> {
     if (this.#inside < this.#insideMax) {
       this.#inside += 1;
@@ -134,10 +141,10 @@ export class FairLane {
     const refused = address.drop();
     this.#waiting -= 1;
     if (address.count === 0) this.#addresses.delete(name);
-    refused?.refuse(new Error('too many wait'));
+    refused?.refuse(new Error('too many requests are queued'));
   }
 }
 
-/** Of several the first; there is one. */
+/** Returns the first item with the highest count. `all` must not be empty. */
 const mostOf = <T>(all: readonly T[], countOf: (one: T) => number): T =>
   all.reduce((most, one) => (countOf(one) > countOf(most) ? one : most));

@@ -1,5 +1,5 @@
-// What an answer of a webhook is. Go's client takes one that does not say so, or not wholly, for what was asked for: a no without a kind is
-// a no, too.
+// Checks the kind and apiVersion of a webhook response. Like Go's client, it defaults missing
+// values to the expected ones, so a denial without a kind is still a denial.
 import { quote } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { text } from '../kinds/validation/field-accessors.js';
@@ -10,15 +10,15 @@ export interface AnswerKind {
   readonly kind: string;
 }
 
-/** Those that such groups have. */
+/** The versions that the review API groups have. */
 const versions = ['v1', 'v1beta1'];
 
-/** Throws an Error for what is something else, or of another version. */
+/** Throws if the response has another kind or version. */
 export function answerOfKind(answer: Json, expected: AnswerKind): JsonObject {
-  // Go reads a null into nothing.
+  // Go decodes null as the zero value.
   if (answer === null) return {};
   if (!isJsonObject(answer))
-    throw new Error(`couldn't get version/kind; json parse error: the answer is no object`);
+    throw new Error(`couldn't get version/kind; json parse error: the response is not an object`);
   const { group, version, kind } = expected;
   const givenVersion = text(answer, 'apiVersion') || `${group}/${version}`;
   const givenKind = text(answer, 'kind') || kind;

@@ -1,32 +1,39 @@
-// How much a webhook may answer. Everybody waits while JSON is read, so there is a limit. It grows with the question: an answer may repeat
-// what somebody has written, and if that were too much one object could keep a whole list from being converted.
+// Limits the size of webhook responses, because parsing JSON blocks the event loop. The limits grow
+// with the request, because a response may echo user data, and one large object could otherwise
+// block the conversion of a whole list.
 import { jsonDepthMax } from '../apimachinery/json/json.js';
 
 const bytesBeside = 8 * 1024 * 1024;
-/** Go writes a `<` as `\u003c`. */
+/** Go escapes `<` as `\u003c`, which is six bytes. */
 const bytesPerByteAsked = 6;
 const valuesBeside = 250_000;
-/** A verdict on one write has few: what it changes comes as one text. Each of its warnings and notes takes longer than reading it. */
+/**
+ * An AdmissionReview response needs few values, because its patch is one string. Handling each
+ * warning and annotation costs more than parsing it.
+ */
 export const valuesOfVerdict = 10_000;
-/** `{response: {convertedObjects: [` stands before a whole object. */
+/** Converted objects are nested three levels deep, in `{response: {convertedObjects: [`. */
 export const answerDepthMax = jsonDepthMax + 3;
 
-/** The webhook has answered. Whoever can make it answer so much must not get past it that way. */
+/**
+ * The webhook responded, but exceeded a limit. This must never fail open, or a user who can inflate
+ * the response could bypass the webhook.
+ */
 class TooMuch extends Error {}
 
-/** Also where it is the cause of another error. */
+/** Also checks the error's chain of causes. */
 export const isTooMuch = (error: unknown): boolean =>
   error instanceof Error && (error instanceof TooMuch || isTooMuch(error.cause));
 
-/** `bytesAsked`: of the question. */
+/** Returns the maximum response size for a request of `requestBytes`. */
 export const answerBytesMax = (bytesAsked: number): number =>
   bytesBeside + bytesPerByteAsked * bytesAsked;
 
 export function checkBytes(bytes: number, bytesMax: number): void {
-  if (bytes > bytesMax) throw new TooMuch(`the answer has more than ${bytesMax} bytes`);
+  if (bytes > bytesMax) throw new TooMuch(`the response has more than ${bytesMax} bytes`);
 }
 
-/** `asked`: the question's JSON. `beside`: so many more. */
+/** Throws if the response has at least `extraValues` more JSON values than the request. */
 export function checkValues(answer: string, asked: string, beside = valuesBeside): void {
   if (marksIn(answer, beside) < beside) return;
   const valuesMax = beside + marksIn(asked);
@@ -34,8 +41,8 @@ export function checkValues(answer: string, asked: string, beside = valuesBeside
 }
 
 /**
- * Each value but the first follows a comma or an opening bracket. Those in texts are counted, too: an answer repeats them with the rest.
- * At most `max`.
+ * Estimates the number of JSON values, up to `max`, by counting commas and opening brackets. Those
+ * inside strings count too, in both the request and the response that echoes it.
  */
 function marksIn(text: string, max = Infinity): number {
   let count = 0;

@@ -1,4 +1,5 @@
-// The answer of a webhook, and what is wrong with it, in the words of Kubernetes' own client: those are what people search for.
+// Parses webhook responses. Error messages match Kubernetes' Go client, because users search for
+// them.
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Readable } from 'node:stream';
 import { quote } from '../apimachinery/api-error.js';
@@ -26,7 +27,10 @@ const refusals: Readonly<Record<number, string>> = {
   504: 'the server was unable to return a response in the time allotted, but may still be processing the request',
 };
 
-/** The JSON that it holds. `asked`: that of the question. `beside`: so many values more. Throws an Error. */
+/**
+ * Returns the response's JSON, or throws. `request` is the request JSON, and `extraValues` is how
+ * many more values the response may have.
+ */
 export function readAnswer(
   { statusCode, headers }: WebhookResponse,
   body: Buffer,
@@ -47,20 +51,24 @@ export function readAnswer(
   return contentOf(body.toString().replace(/^\uFEFF/, ''), asked, beside);
 }
 
-/** Of a Status; '' for anything else. */
+/** Returns the message of a Status body, or '' for any other body. */
 function messageOf(body: Buffer): string {
   if (body.length > errorTextMax) return '';
   try {
     const status: unknown = JSON.parse(body.toString());
     if (typeof status !== 'object' || status === null) return '';
-    const { kind, message } = status as Record<string, unknown>; // as: an object
+    // Safe because it was checked to be an object.
+    const { kind, message } = status as Record<string, unknown>;
     return kind === 'Status' && typeof message === 'string' ? message : '';
   } catch {
     return '';
   }
 }
 
-/** Go's client takes what does not begin as an object or a list for YAML: a page is a text. */
+/**
+ * Go's client parses a body that does not start with `{` or `[` as YAML, so an HTML page becomes a
+ * string.
+ */
 function contentOf(text: string, asked: string, beside?: number): Json {
   const head = "couldn't get version/kind; json parse error: ";
   let answer: Json;
@@ -80,7 +88,10 @@ const goType =
 const plainOf = (text: string): Json =>
   /^\s*(?:null|true|false|-?\d+(?:\.\d+)?)\s*$/.test(text) ? parseJson(text) : text;
 
-/** `asked`: the question's JSON. Throws an Error for what is no JSON, too deep or too much. */
+/**
+ * Parses JSON from a webhook, within limits derived from `request`. Throws if it is invalid, too
+ * deep or too large.
+ */
 export function parseForeign(text: string, asked: string, beside?: number): Json {
   checkValues(text, asked, beside);
   return parseJson(text, { depthMax: answerDepthMax });

@@ -1,30 +1,30 @@
-// A call of a webhook that everybody's requests depend on: when it was the way there that failed, it is tried again, a little later each
-// time.
+// Calls a webhook that all requests depend on, retrying transient failures with exponential
+// backoff.
 import { pause, type Clock } from '../../store/index.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { WebhookClient, WebhookPlace } from './webhook-client.js';
 
-/** How a call ended. */
+/** The outcome of one attempt. */
 export type CallResult = 'success' | 'canceled' | 'timeout' | 'error';
 
 export interface Patience {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Who waits for the answer. */
+  /** The key under which the call is fair-queued. */
   readonly whom?: string;
-  /** Of each try. */
+  /** The timeout of each attempt. */
   readonly timeoutMs: number;
-  /** Before the second try. */
+  /** The delay before the first retry. */
   readonly pauseMs?: number;
   readonly called?: (result: CallResult, seconds: number) => void;
-  /** It is not tried again. */
+  /** Called when the call fails and will not be retried. */
   readonly gaveUp?: (result: CallResult) => void;
 }
 
 const triesMax = 5;
 const growth = 1.5;
 
-/** Rejects with the last try's Error. */
+/** Rejects with the error of the last attempt. */
 export async function callPatiently(
   client: WebhookClient,
   place: WebhookPlace,
@@ -59,7 +59,7 @@ function resultOf(error: unknown, signal: AbortSignal): CallResult {
     : 'error';
 }
 
-/** As Kubernetes' client: a connection that broke, a server that is busy or has failed. */
+/** Like Kubernetes' client, retries after a broken connection or a busy or failing server. */
 const isWorthAnother = (error: unknown): boolean =>
   error instanceof Error &&
   /connection reset by peer|EOF$|an error on the server|too many requests|time allotted/.test(

@@ -1,16 +1,24 @@
-// Where a webhook is: its URL; or an endpoint of its Service, unless the server was told where that Service is answered.
+// Resolves a webhook's clientConfig to an endpoint: its URL, a configured override for its Service,
+// or a ready endpoint of that Service.
 import { posix } from 'node:path';
-import { child, children, integer, optionalInteger, text, texts } from '../kinds/validation/field-accessors.js';
+import {
+  child,
+  children,
+  integer,
+  optionalInteger,
+  text,
+  texts,
+} from '../kinds/validation/field-accessors.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import type { WebhookCredentials } from './kubeconfig-endpoint.js';
 import type { WebhookPlace } from './webhook-client.js';
 
 export interface ServiceLookup {
-  /** `namespace/name` -> URL. */
+  /** Maps a Service's `namespace/name` to the URL that overrides it. */
   readonly given: Readonly<Record<string, string>>;
   readonly service: (path: string) => Promise<KubeObject | undefined>;
   readonly endpointSlices: (namespace: string, service: string) => Promise<readonly JsonObject[]>;
-  /** What is shown to the webhook at `host:port`; absent: nothing. */
+  /** Returns the credentials to present to the webhook at `host:port`, if any. */
   readonly shownTo?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
@@ -21,10 +29,13 @@ const partsOf = (url: string): { readonly host: string; readonly port: number } 
   return { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? httpsPort : Number(port) };
 };
 
-/** As Go joins paths: without a slash at the end, which some webhooks tell apart. */
+/**
+ * Normalizes a path as Go's path.Join does. It drops a trailing slash, which matters to some
+ * webhooks.
+ */
 const asJoined = (path: string): string => posix.resolve('/', path);
 
-/** `client`: a clientConfig. Throws an Error that says what is missing. */
+/** Resolves `client`, which is a clientConfig. Throws if its Service cannot be resolved. */
 export async function placeOf(
   client: JsonObject,
   timeoutMs: number,

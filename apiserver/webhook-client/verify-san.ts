@@ -1,27 +1,29 @@
-// Whether a webhook's certificate is for the name it is called by. Go looks at the subject's alternative names only, so a certificate that
-// has just a common name works with Node and fails in a real cluster: it has to fail here, and in Go's words, which people search for.
+// Verifies a webhook's certificate against its host name. Go checks only the SANs, so a certificate
+// with just a common name works in Node.js but fails in a real cluster. It must fail here too, with
+// Go's message, which users search for.
 import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 
 export interface Names {
   readonly subject: PeerCertificate['subject'];
-  /** As Node prints them: `DNS:a.svc, IP Address:10.0.0.1`. */
+  /** In Node's format: `DNS:a.svc, IP Address:10.0.0.1`. */
   readonly subjectaltname?: string | undefined;
 }
 
-/** Undefined: it is for that name. */
+/** Returns an error if the certificate is not valid for `name`. */
 export function misnamed(name: string, certificate: Names): Error | undefined {
   if (matches(name, certificate)) return undefined;
   const why = isIP(name) === 0 ? whyNotName(name, certificate) : whyNotAddress(name, certificate);
   return Object.assign(new Error(why), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
 }
 
-/** Node falls back to the common name; without one it cannot. */
+/** Clears the common name, so that Node.js cannot fall back to it. */
 const matches = (name: string, { subject, subjectaltname }: Names): boolean =>
   checkServerIdentity(name, {
     subject: { ...subject, CN: '' },
     subjectaltname,
-  } as PeerCertificate) === undefined; // as: it looks at these two only
+    // Safe because checkServerIdentity reads only these two fields.
+  } as PeerCertificate) === undefined;
 
 function whyNotName(name: string, { subject, subjectaltname }: Names): string {
   const names = alternatives(subjectaltname, 'DNS:');

@@ -76,7 +76,7 @@ export class WebhookClient {
 
   /**
    * Returns the parsed response. Rejects with an Error worded as in Go, with the signal's reason,
-   * or with an error that `isTurnedAway` recognizes. `timeoutMs` excludes the time in the queue.
+   * or with an error that `isQueueFull` recognizes. `timeoutMs` excludes the time in the queue.
    * Queued calls are served round-robin by `user`.
    */
   async call(

@@ -1,6 +1,5 @@
-// Requests outside the resources. Health, version and discovery are answered here, because the first client
-// asks for them at once; the rest is in non-resource-routes.ts, which is loaded a
-// moment after the start, or when first needed.
+// Routes non-resource requests. Health, version and discovery are served here, because clients
+// request them immediately. The other routes are loaded shortly after startup, or on first use.
 import type { Call, Reply } from '../request-context.js';
 import type { AppParts, AppHandler } from './non-resource-routes.js';
 import { healthReply, isHealthPath, type HealthChecks } from './healthz.js';
@@ -9,7 +8,7 @@ import { noSuchPage } from '../response/text-reply.js';
 import { noSuchMethod } from './resource-routes.js';
 import { versionInfo } from './version.js';
 
-/** Undefined: no such path. */
+/** Returns undefined if the path does not exist. */
 export type DiscoveryHandler = (call: Call) => Reply | undefined;
 
 export interface PathParts {

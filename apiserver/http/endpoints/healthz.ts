@@ -1,19 +1,20 @@
-// /healthz, /livez, /readyz: `ok`, or every check's line with ?verbose; ?exclude=NAME leaves one out;
-// /livez/NAME runs one. Texts are apiserver's healthz package's. Reasons of failures go to the log only.
+// Serves /healthz, /livez and /readyz in the format of apiserver's healthz package. ?verbose lists
+// every check, ?exclude=NAME skips one, and /livez/NAME runs a single one. Failure reasons are
+// withheld from the response.
 import { textReply } from '../response/text-reply.js';
 import type { Call, Reply } from '../request-context.js';
 
 export interface HealthCheck {
   readonly name: string;
-  /** Throws what is wrong. */
+  /** Throws if the check fails. */
   readonly check: () => void | Promise<void>;
 }
 
 export interface HealthChecks {
   readonly livez: readonly HealthCheck[];
-  /** What /healthz looks at beside them: it waits for the start, as upstream's. */
+  /** Additional checks for /healthz. As upstream, it fails until startup is complete. */
   readonly healthz: readonly HealthCheck[];
-  /** What makes a live server not (yet, or no longer) want requests. */
+  /** Additional checks for /readyz, which fail while a live server should not receive requests. */
   readonly readyz: readonly HealthCheck[];
 }
 
@@ -26,7 +27,7 @@ export async function healthReply(call: Call, checks: HealthChecks): Promise<Rep
   const more = { livez: [], healthz: checks.healthz, readyz: checks.readyz }[endpoint] ?? [];
   const list = [...checks.livez, ...more];
   if (name === '') return summary(endpoint, list, call.query);
-  // By its name each check can be asked for, wherever it counts.
+  // A check can be requested by name under any of the endpoints.
   const all = [...checks.livez, ...checks.readyz];
   const check = all.find((candidate) => candidate.name === name);
   if (check === undefined) return undefined;

@@ -1,5 +1,5 @@
-// What others need to check the tokens of service accounts by themselves (OpenID Connect Discovery 1.0): who issues them, and the
-// public keys (RFC 7517).
+// Serves the OIDC discovery document (OpenID Connect Discovery 1.0) and the JWKS (RFC 7517), with
+// which other services verify ServiceAccount tokens.
 import type { AccountKey } from '../../auth/authentication/service-account/keys.js';
 import type { Call, Reply } from '../request-context.js';
 import { jsonReply } from '../response/json-body.js';
@@ -12,7 +12,7 @@ export interface OpenIdParts {
 
 export const jwksPath = '/openid/v1/jwks';
 
-/** As long as others may keep them. */
+/** Clients may cache both documents for an hour. */
 const headers = { 'Cache-Control': 'public, max-age=3600' };
 
 const reply = (call: Call, document: object, contentType: string): Reply => ({

@@ -1,5 +1,5 @@
-// Resource requests: finds the row, checks that the URL's form and the method fit it, and hands a RestCall
-// to rest/. What comes back is rendered in the form the client accepts.
+// Routes resource requests. It looks up the resource, checks the URL and method against it, calls
+// the REST layer and renders the result in the negotiated format.
 import { ApiError, noSuchResource } from '../../apimachinery/api-error.js';
 import type { Catalog } from '../../kinds/resource-registry.js';
 import type { Resource, Verb } from '../../kinds/resource.js';
@@ -45,7 +45,7 @@ export class ResourceRoutes {
   readonly #negotiator = new Negotiator();
   readonly #forms = new BodyForms();
 
-  /** @param tellWarning gets what clients are warned of: many of them show it to nobody */
+  /** @param onWarning receives each API warning, because many clients do not display them */
   constructor(
     catalog: Catalog,
     rest: Rest,
@@ -67,10 +67,10 @@ export class ResourceRoutes {
       tables: !resource.virtual,
       protobuf: resource.isCustom !== true,
     });
-    // Long requests have no seat, so nothing is kept for them.
+    // Long-running requests hold no APF seat, so their bodies are not buffered.
     const takesBody = writesBody.has(verb) && !isLongRunning(info);
     const sent = takesBody ? await receiveBody(call) : noBody;
-    // Bodies that came together in one turn end in it, too.
+    // Bodies that arrive together would otherwise all be processed in one event-loop iteration.
     const waits = shareTurn(sent.length);
     if (waits !== undefined) await waits;
     const read = this.#forms.read(sent, contentTypeOf(call));
@@ -99,17 +99,21 @@ export class ResourceRoutes {
 
 const noBody = new Uint8Array(0);
 
-/** The verb, if this resource has it in this place. Order of the checks as a router's: path, then method. */
+/**
+ * Returns the verb if the resource supports it at this URL. Like a router, it checks the path (404)
+ * before the method (405).
+ */
 function checkForm(resource: Resource, info: ResourceInfo): Verb {
   const { namespace, name, subresource, rest } = info;
   const isNamespaced = resource.scope === 'Namespaced';
   checkPlace(resource, info);
   if (rest.length > 0 && subresource !== 'proxy') throw noSuchResource();
   if (subresource !== '') return subresourceVerb(resource, info);
-  // A review or a binding is sent to one path; there is none below it, nor one across namespaces.
+  // Create-only resources, such as reviews and bindings, have no named or all-namespaces path.
   const isOnlySent = resource.verbs.every((verb) => verb === 'create');
   if (isOnlySent && (name !== '' || (isNamespaced && namespace === ''))) throw noSuchResource();
-  // Across all namespaces one can only look. Custom resources have no other paths there; built-in ones have the path.
+  // Only list and watch work across namespaces. Other verbs get 404 for custom resources and 405
+  // for built-in ones.
   const looks = info.verb === 'list' || info.verb === 'watch';
   if (isNamespaced && namespace === '' && !looks && !resource.virtual) {
     throw resource.isCustom === true ? noSuchResource() : noSuchMethod();
@@ -123,12 +127,13 @@ function checkForm(resource: Resource, info: ResourceInfo): Verb {
 const belowNoName = /\/namespaces\/\/./;
 
 /**
- * What is of the whole cluster is not found below a namespace: who has all rights there would have them over it, too. A Namespace
- * counts as in itself.
+ * Throws 404 if the URL does not fit the resource's scope. A cluster-scoped resource must not be
+ * reachable under a namespace, or permissions in that namespace would apply to it. A Namespace
+ * counts as being in itself.
  */
 export function checkPlace({ group, scope }: Resource, info: ResourceInfo): void {
   const { plural, namespace, name, verb, path } = info;
-  // The core group has no name, and its place is below /api.
+  // The core group is served only under /api.
   if (group === '' && path.startsWith('/apis/')) throw noSuchResource();
   const isItself = plural === 'namespaces' && group === '' && namespace === name;
   const isFound =
@@ -157,7 +162,7 @@ interface Asked {
   readonly tellWarning: (text: string) => void;
 }
 
-/** A RestCall over a Call: what few verbs need is computed when they ask. */
+/** Adapts an HTTP request to the REST layer. Fields that few verbs need are computed lazily. */
 class HttpRestCall implements RestCall {
   readonly verb: Verb;
   readonly resource: Resource;
@@ -192,7 +197,7 @@ class HttpRestCall implements RestCall {
     return this.#query;
   }
 
-  /** For withNameSelector. */
+  /** The query as the client sent it, for `withNameSelector`. */
   get sentQuery(): URLSearchParams {
     return this.#call.query;
   }
@@ -240,7 +245,7 @@ class HttpRestCall implements RestCall {
   }
 }
 
-/** The old form /watch/.../NAME is a watch of the collection with a field selector. */
+/** Translates the legacy /watch/.../NAME path into a collection watch with a field selector. */
 function withNameSelector({ name, sentQuery }: HttpRestCall): URLSearchParams {
   if (name === undefined) return sentQuery;
   const query = new URLSearchParams(sentQuery);

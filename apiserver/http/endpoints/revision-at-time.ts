@@ -1,4 +1,5 @@
-// /inspect/v1/moment: how far back the past reaches; with ?time=2026-01-02T03:04:05Z also the revision of then.
+// Serves /inspect/v1/moment: the range of retained revisions and, with ?time=2026-01-02T03:04:05Z,
+// the revision at that time.
 import { badRequest, gone } from '../../apimachinery/api-error.js';
 import type { Timeline } from '../../storage/revision-timeline.js';
 import { guarded } from '../../storage/store-errors.js';
@@ -18,13 +19,14 @@ export async function momentReply(call: Call, { store, timeline }: MomentParts):
   const time = call.query.get('time');
   if (time === null) return jsonReply(call, reach);
   const timeMs = Date.parse(time);
-  if (Number.isNaN(timeMs)) throw badRequest(`${JSON.stringify(time)} is no time`);
+  if (Number.isNaN(timeMs)) throw badRequest(`invalid time ${JSON.stringify(time)}`);
   const then = timeline.revisionAt(timeMs);
   if (then === undefined)
     throw gone(
-      `this server knows times since ${textOf(timeline.beginMs) ?? 'now'}: name a revision, from ${oldest} on`,
+      `this server has recorded times only since ${textOf(timeline.beginMs) ?? 'now'}: specify a revision instead, ${oldest} or later`,
     );
-  if (then < oldest) throw gone(`that time is compacted away: the oldest revision is ${oldest}`);
+  if (then < oldest)
+    throw gone(`the history at that time has been compacted: the oldest revision is ${oldest}`);
   return jsonReply(call, { ...reach, then });
 }
 

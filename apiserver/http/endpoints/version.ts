@@ -1,5 +1,5 @@
-// /version: what clients check their skew against. The Kubernetes version is the API's; what serves it is
-// in the build metadata.
+// The /version response, which clients use to check version skew. It reports the Kubernetes API
+// version, with `frontdesk` as build metadata.
 
 export const kubernetesVersion = { major: '1', minor: '36', patch: '0' } as const;
 

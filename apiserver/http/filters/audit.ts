@@ -1,5 +1,5 @@
-// audit: asks the policy how much of a request is written down, and writes a line at each of its stages; a watch has one more,
-// when its headers leave.
+// The audit filter. Evaluates the audit policy and writes an event at each stage of a request.
+// Long-running requests also get ResponseStarted when their headers are sent.
 import type { AuditLog } from '../audit/audit-log.js';
 import type { AuditStage } from '../audit/policy.js';
 import { AuditRecord } from '../audit/audit-event.js';
@@ -15,7 +15,10 @@ export const audit =
     if (log !== undefined) begin(log, call);
   };
 
-/** Whom a stage turns away before his name is known is written down, too, in one line: somebody may be guessing tokens. */
+/**
+ * Wraps a filter so that requests which it rejects before the user is known are audited too, with a
+ * single event. Such requests may be attempts to guess a token.
+ */
 export const auditRefusals =
   (log: AuditLog | undefined, stage: Stage): Stage =>
   (call) => {
@@ -57,14 +60,17 @@ function begin(log: AuditLog, call: Call): void {
     if (!auditing.omitted.includes(stage)) log.write(record.line(call, stage, log));
   };
   write('RequestReceived');
-  // Who leaves at once does not hide what became of his request.
+  // Wait for the handler too, so that a client cannot hide the outcome by disconnecting.
   call.onOver(() => {
     write('ResponseComplete');
   });
   if (isLongRunning(call.info)) followStart(call, write);
 }
 
-/** Who lists the one object with a name, or looks into its past, reads that object: else a policy for it would not see him. */
+/**
+ * Treats a list that selects one name, or a history request, as a read of that object. Otherwise a
+ * policy rule for the object would miss it.
+ */
 function aimOf(call: Call): RequestInfo {
   const { info, search } = call;
   if (info.type === 'path') return inspectedBy(call) ?? info;

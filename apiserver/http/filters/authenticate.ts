@@ -1,5 +1,5 @@
-// authenticate: finds the user of a request, or refuses it with 401. Requests without credentials become
-// system:anonymous where the configuration lets them.
+// The authentication filter. Identifies the user or rejects the request with 401. Requests without
+// credentials become system:anonymous where the configuration allows it.
 import { unauthorized } from '../../apimachinery/api-error.js';
 import type { Authenticator, Identity } from '../../auth/authentication/authenticator.js';
 import { isPublicPath } from '../../auth/authorization/authorizer.js';
@@ -7,7 +7,7 @@ import { anonymous } from '../../apimachinery/user-info.js';
 import { warningHeader } from '../response/warning.js';
 import type { Call, Stage } from '../request-context.js';
 
-/** A set: these paths alone. */
+/** A set allows anonymous requests for exactly those paths. */
 export type AnonymousMode = 'public-paths' | 'all' | 'none' | ReadonlySet<string>;
 
 export const authenticate =
@@ -40,7 +40,7 @@ function warn({ warnings }: Call, text: string): void {
   if (header !== undefined) warnings.push(header);
 }
 
-/** As with kube-apiserver, a second space hides what comes behind it. */
+/** As in kube-apiserver, a token after two spaces is ignored. */
 const hasLostToken = ({ request: { headers } }: Call): boolean =>
   /^\s*bearer  /i.test(headers.authorization ?? '');
 const lostToken =

@@ -1,4 +1,4 @@
-// authorize: asks the Authorizer; a refusal is a 403 with the wording kubectl users know.
+// The authorization filter. A denial becomes a 403 with kube-apiserver's message.
 import {
   refusal,
   type Attributes,
@@ -49,7 +49,10 @@ export function attributesOf(call: Call): Attributes {
   return { user, verb, resource: about, path: info.path, waiter: call };
 }
 
-/** The past is for who may see the present: what became of an object for its readers, how far back that goes for all who may see /api. */
+/**
+ * History endpoints are authorized like the current state: an object's history as a read of the
+ * object, and the revision range as access to /api.
+ */
 function attributesOfPath(call: Call): Attributes {
   const { user, info } = call;
   const { verb, path } = info;
@@ -59,7 +62,7 @@ function attributesOfPath(call: Call): Attributes {
   return { user, verb: of?.verb ?? verb, resource: of, path, waiter: call };
 }
 
-/** What a request for a page reads, where that is an object. */
+/** Returns the object that a history request reads, if any. */
 export function inspectedBy(call: Call): ResourceInfo | undefined {
   if (call.info.path !== '/inspect/v1/changes') return undefined;
   const of = parseRequestInfo('GET', call.query.get('of') ?? '', '');

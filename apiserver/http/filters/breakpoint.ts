@@ -1,10 +1,11 @@
-// hold: a write that somebody wants to look at waits here, before anything is made of it (store/fault-injection.ts).
+// The breakpoint filter. It pauses a write before admission when the console's fault injector asks
+// for that.
 import type { Obstacles } from '../../../store/index.js';
 import { guarded } from '../../storage/store-errors.js';
 import type { Call, Stage } from '../request-context.js';
 import { isReading } from './request-info.js';
 
-/** Servers and programs write these by themselves, all the time. */
+/** Components write these resources continuously, so they are never paused. */
 const heartbeats: ReadonlySet<string> = new Set(['leases', 'events']);
 
 export const hold =
@@ -18,7 +19,7 @@ export const hold =
       obstacles.forget(id);
     });
     const held = obstacles.at('admission', id);
-    // Its client may leave: that is no failure of this server.
+    // Map the error, because a client that disconnects while paused is not a server error.
     return held && guarded(held);
   };
 

@@ -1,5 +1,5 @@
-// DeadlineQueue: the deadlines of all requests that have the same time. One timer, set for the oldest, does for
-// all of them: a timer a request costs more than finding its user.
+// Tracks deadlines that share one duration, using a single timer for the earliest. A timer per
+// request would cost more than authenticating it.
 import type { Clock } from '../../../store/index.js';
 import { Slots } from './slot-array.js';
 
@@ -21,11 +21,11 @@ export class DeadlineQueue {
     return this.#open.size;
   }
 
-  /** `expire` runs once after the queue's time, unless the result is called before. */
+  /** Runs `expire` once after the queue's duration. Returns a function that cancels it. */
   add(clock: Clock, expire: () => void): () => void {
     const deadline = { dueMs: clock.monotonic() + this.#lifeMs, expire, slot: 0 };
     deadline.slot = this.#open.add(deadline);
-    // Nothing comes that is due earlier than what is armed for.
+    // A new deadline is never earlier than the one that the timer is set for.
     if (!this.#isArmed) this.#arm(clock, this.#lifeMs);
     return () => {
       if (deadline.slot < 0) return;
@@ -45,16 +45,16 @@ export class DeadlineQueue {
   #expireDue(clock: Clock): void {
     const nowMs = clock.monotonic();
     let nextMs = Infinity;
-    // A timer may fire a little early by the other clock.
+    // A timer may fire slightly early relative to the monotonic clock.
     const due = this.#open.items().filter(({ dueMs }) => {
       if (dueMs - nowMs <= 1) return true;
       nextMs = Math.min(nextMs, dueMs);
       return false;
     });
-    // Before they expire: they may add others.
+    // Rearm before running the callbacks, which may add deadlines.
     if (nextMs < Infinity) this.#arm(clock, nextMs - nowMs);
     for (const deadline of due) {
-      // One that was due with it may have ended what it was for.
+      // An earlier callback may have cancelled this deadline.
       if (deadline.slot < 0) continue;
       this.#open.delete(deadline.slot);
       deadline.slot = -1;

@@ -1,5 +1,5 @@
-// setDeadline: a request that takes longer than --request-timeout (or its own ?timeout=) gets 504. What it
-// has begun may still finish: the client cannot know, as with any timeout. Watches have their own end.
+// The timeout filter. A request that exceeds --request-timeout, or its own shorter ?timeout=, gets
+// 504. Work that has already started may still complete. Watches have their own timeout.
 import { badRequest, timeout, type ApiError } from '../../apimachinery/api-error.js';
 import type { Clock } from '../../../store/index.js';
 import { goDuration } from '../../apimachinery/duration.js';
@@ -8,7 +8,10 @@ import { DeadlineQueue } from './deadline-queue.js';
 import { statusReply } from './error-to-status.js';
 import { isLongRunning } from './request-info.js';
 
-/** @param patience stands still while something is held; absent: the call's own clock */
+/**
+ * @param pausableClock stops while a request is held at a breakpoint; defaults to the request's
+ * clock
+ */
 export function setDeadline(requestTimeoutMs: number, patience?: Clock): Stage {
   const defaults = new DeadlineQueue(requestTimeoutMs);
   return (call) => {

@@ -1,5 +1,5 @@
-// What is thrown on a request's way becomes a Status reply: an ApiError as it is, anything else a logged 500
-// that tells the client nothing of our insides.
+// Converts a thrown error to a Status response. An ApiError is returned as it is. Any other error
+// is logged and becomes a 500 that reveals no internal details.
 import { ApiError, internalError, timeout } from '../../apimachinery/api-error.js';
 import type { Call, Headers, Reply } from '../request-context.js';
 import { bodyOf, prefersPretty } from '../response/json-body.js';
@@ -8,14 +8,14 @@ import { statusInProtobuf } from '../response/protobuf-response.js';
 import { yamlOf } from '../response/yaml-body.js';
 import { StoreError } from '../../../store/index.js';
 
-/** Called with failures that are ours. */
+/** Logs a server-side failure. */
 export type FailureLog = (
   message: 'request failed' | 'response failed',
   error: unknown,
   call: Call,
 ) => void;
 
-/** `log`: for what nobody foresaw. */
+/** `log` is called for unexpected errors only. */
 export function failureReply(call: Call, error: unknown, log: FailureLog): Reply {
   if (error instanceof ApiError && (error.code < 500 || isForeseen(error))) {
     return statusReply(call, error);
@@ -25,20 +25,26 @@ export function failureReply(call: Call, error: unknown, log: FailureLog): Reply
   return statusReply(call, error instanceof ApiError ? error : internalError('unexpected failure'));
 }
 
-/** For the audit log and the metrics: the client has gone, or was answered at its deadline. */
-const givenUp = (): ApiError => timeout('Timeout: the request was given up');
+/**
+ * Only the audit log and metrics see this error, because the client has disconnected or already got
+ * a 504.
+ */
+const givenUp = (): ApiError => timeout('Timeout: the request was aborted');
 
-/** Not worth a stack: what the store cannot do now (no majority, no room) it says itself, once. */
+/**
+ * These errors need no stack trace. The store itself logs conditions such as lost quorum or a full
+ * disk, once.
+ */
 const isForeseen = ({ cause, reason }: ApiError): boolean =>
   cause === undefined || (cause instanceof StoreError && reason !== 'InternalError');
 
-/** The Status of an error, in the form the client accepts. */
+/** Encodes an error as a Status in the format that the client accepts. */
 export function statusReply(call: Call, error: ApiError): Reply {
   call.record?.answeredStatus(error.toStatus());
   const retryAfterSeconds = error.details?.retryAfterSeconds ?? 0;
   const headers: Headers = {
     ...(retryAfterSeconds > 0 && { 'Retry-After': String(retryAfterSeconds) }),
-    // As kube-apiserver marks what its users may not do, and no other refusal.
+    // kube-apiserver sets this header only on authorization denials.
     ...(error.code === 403 && !call.isAllowed && { 'X-Content-Type-Options': 'nosniff' }),
   };
   const format = negotiateStatus(call.request.headers.accept);

@@ -1,5 +1,5 @@
-// impersonate: Impersonate-User, -Group, -Uid and -Extra-* headers make a request count as another user's,
-// if the real one may act as him (apiserver/auth/authorization/impersonation.ts).
+// The impersonation filter. Applies the Impersonate-User, -Group, -Uid and -Extra-* headers if the
+// authenticated user is authorized to impersonate the target.
 import type { IncomingHttpHeaders } from 'node:http';
 import { badRequest } from '../../apimachinery/api-error.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
@@ -15,7 +15,7 @@ const groupHeader = 'impersonate-group';
 const uidHeader = 'impersonate-uid';
 const extraPrefix = 'impersonate-extra-';
 
-/** `byAction`: somebody may have the right to do so for single actions. */
+/** `allowConstrained` enables constrained impersonation, which is granted per action. */
 export const impersonate =
   (authorizer: Authorizer, byAction: boolean): Stage =>
   (call) =>
@@ -23,7 +23,10 @@ export const impersonate =
       ? changeUser(authorizer, byAction, call)
       : undefined;
 
-/** Nearly no request does, and taking its headers apart costs more than all other stages together. */
+/**
+ * A fast check. Few requests impersonate, and parsing the headers costs more than all other filters
+ * together.
+ */
 function mentionsImpersonation(headers: IncomingHttpHeaders): boolean {
   for (const name in headers) if (name.startsWith(headerPrefix)) return true;
   return false;
@@ -37,7 +40,10 @@ async function changeUser(authorizer: Authorizer, byAction: boolean, call: Call)
   call.impersonator = sender;
 }
 
-/** `distinct` keeps repeated headers apart, in the order sent. Of names and uids the first counts. */
+/**
+ * `distinct` has repeated headers separately, in the order sent. For user and UID, the first value
+ * wins.
+ */
 function readTarget(distinct: NodeJS.Dict<string[]>): UserInfo | undefined {
   const [name = ''] = headerTexts(distinct[userHeader]);
   const groups = headerTexts(distinct[groupHeader]);
@@ -51,7 +57,7 @@ function readTarget(distinct: NodeJS.Dict<string[]>): UserInfo | undefined {
   return undefined;
 }
 
-/** Go's %#v. */
+/** Formats a string slice like Go's %#v. */
 const goTexts = (values: readonly string[]): string =>
   values.length === 0
     ? '[]string(nil)'

@@ -1,6 +1,7 @@
-// takeSeat: a request waits until its priority level has a seat for it, or gets 429 and is asked to come back in a second. It gives
-// the seat back when nobody works on it any more: who leaves early could begin any number otherwise. A watch does so when it has
-// begun; other long requests need none.
+// The APF filter. A request waits for seats in its priority level, or gets 429 with Retry-After.
+// Seats are released only when the handler's work ends, because a client could otherwise start
+// unlimited work by disconnecting early. A watch releases its seats once it has started, and other
+// long-running requests need none.
 import { tooManyRequests } from '../../apimachinery/api-error.js';
 import type { Call, Stage } from '../request-context.js';
 import { arrivingMs } from '../flow-control/slow-client-seats.js';
@@ -11,7 +12,7 @@ import { isLongRunning, isReading } from './request-info.js';
 import type { RequestMetrics } from './request-metrics.js';
 
 const retryAfterSeconds = 1;
-/** Of the time that a request may take. */
+/** The fraction of its timeout that a request may spend queued. */
 const waitPart = 1 / 4;
 
 export function takeSeat(
@@ -49,7 +50,7 @@ export function takeSeat(
     if (ticket.state === 'over') throw refuse();
     const isBegun = ticket.state === 'running';
     if (isBegun) begin();
-    // At once, where the client has left meanwhile.
+    // This runs immediately if the client has already disconnected.
     call.onFinish(() => {
       if (ticket.state === 'waiting') leave();
     });
@@ -62,7 +63,7 @@ export function takeSeat(
         fairness.leave(ticket, clock.monotonic(), 'time-out');
         reject(refuse());
       });
-      // For a client that has gone meanwhile it never ends.
+      // If the client disconnects while queued, this promise never settles.
       call.onFinish(forget);
       ticket.wake = () => {
         forget();
@@ -73,7 +74,10 @@ export function takeSeat(
   };
 }
 
-/** Again and again: those who have the seats may have come a moment before, or keep others waiting from now on. */
+/**
+ * Periodically tries to evict stalled requests. The current seat holders may not count as stalled
+ * until later.
+ */
 function lookForRoom(
   call: Call,
   ticket: Ticket,
@@ -92,7 +96,7 @@ function lookForRoom(
   });
 }
 
-/** While it waits for its client it may lose its seats to others. */
+/** Builds the hook through which a request that waits for its client can be evicted. */
 const arrivalOf =
   (
     ticket: Ticket,

@@ -1,4 +1,5 @@
-// What runs, and what ran lately: when a turn of the event loop took far too long, the log names who may have caused it.
+// Tracks running and recently finished requests, so that the log can name the likely causes when
+// the event loop was blocked.
 import type { Call } from '../request-context.js';
 import { isLongRunning } from './request-info.js';
 import { Slots } from './slot-array.js';
@@ -15,7 +16,7 @@ const namedMax = 5;
 
 export class RecentRequests {
   readonly #open = new Slots<Call>();
-  /** The last ones; the oldest is at #next. */
+  /** A ring buffer whose oldest entry is at `#next`. */
   readonly #ended: Ended[] = [];
   #next = 0;
 
@@ -29,7 +30,10 @@ export class RecentRequests {
     this.#next = (this.#next + 1) % endedMax;
   }
 
-  /** `PATCH /path` of those that ran at `sinceMs` (monotonic) or later, the longest first: those beside it did not wait as long. */
+  /**
+   * Returns `METHOD /path` for the requests that were running at or after `sinceMs` (monotonic).
+   * The longest come first, because requests that were merely delayed are shorter.
+   */
   namesSince(sinceMs: number): string[] {
     const open = this.#open.items().filter(({ info }) => !isLongRunning(info));
     const names = [

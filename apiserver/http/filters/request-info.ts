@@ -1,34 +1,37 @@
-// RequestInfo: what a URL and method ask for, found once per request for all who judge, count or answer it.
-// Forms: /api/V/R, /api/V/namespaces/N/R, each with /NAME and /NAME/SUBRESOURCE, the same below /apis/G,
-// and the old /watch/ prefix. Whether the resource exists is not decided here. Read next: resource-routes.ts.
+// Parses the method and URL into a RequestInfo, once per request, for authorization, metrics and
+// routing. It handles /api/VERSION and /apis/GROUP/VERSION paths with optional namespace, name and
+// subresource, and the legacy /watch/ prefix. It does not check that the resource exists.
 import { badRequest } from '../../apimachinery/api-error.js';
 
 export interface ResourceInfo {
   readonly type: 'resource';
-  /** get, list, watch, create, update, patch, delete, deletecollection, proxy, or '' for another method. */
+  /**
+   * One of get, list, watch, create, update, patch, delete, deletecollection and proxy, or '' for
+   * other methods.
+   */
   readonly verb: string;
   readonly path: string;
   readonly group: string;
   readonly version: string;
-  /** '' = none. For a Namespace itself: its own name. */
+  /** Empty if there is none. For a Namespace object, it is the object's own name. */
   readonly namespace: string;
   readonly plural: string;
   readonly subresource: string;
   readonly name: string;
-  /** Path segments after the subresource: `x/y` of .../pods/p/proxy/x/y. */
+  /** The path segments after the subresource, such as `x` and `y` in .../pods/p/proxy/x/y. */
   readonly rest: readonly string[];
 }
 
 export interface PathInfo {
   readonly type: 'path';
-  /** The method, lower case. */
+  /** The HTTP method in lower case. */
   readonly verb: string;
   readonly path: string;
 }
 
 export type RequestInfo = ResourceInfo | PathInfo;
 
-/** What a method does to one object, and to all of a kind. */
+/** Maps each HTTP method to its verb for a named object and for a collection. */
 const verbs: ReadonlyMap<string, readonly [one: string, all: string]> = new Map([
   ['GET', ['get', 'list']],
   ['HEAD', ['get', 'list']],
@@ -38,21 +41,21 @@ const verbs: ReadonlyMap<string, readonly [one: string, all: string]> = new Map(
   ['DELETE', ['delete', 'deletecollection']],
 ]);
 
-/** `search` is the query without '?'. Throws 400 for a path that cannot be decoded. */
+/** `search` is the query string without '?'. Throws a 400 error if the path cannot be decoded. */
 export function parseRequestInfo(method: string, rawPath: string, search: string): RequestInfo {
   const path = decodePath(rawPath);
   const parts = path.slice(1, path.endsWith('/') ? -1 : undefined).split('/');
   const [root, group = ''] = parts[0] === 'api' ? ['api'] : parts;
   const version = root === 'api' ? 1 : 2;
   const prefix = prefixes.find((word) => word === parts[version + 1]);
-  // Where the path goes on when its beginning is read.
+  // The index of the first segment after the version and any legacy prefix.
   let at = version + (prefix === undefined ? 1 : 2);
   if ((root !== 'api' && root !== 'apis') || parts.length <= at)
     return { type: 'path', verb: method.toLowerCase(), path };
   const namespace = parts[at] === 'namespaces' ? (parts[at + 1] ?? '') : '';
   if (namespace !== '' && !isOfNamespace(parts[at + 2])) at += 2;
   const [plural = '', name = ''] = parts.slice(at, at + 2);
-  // Below /proxy/ all that follows the name is for whom the request is passed on to.
+  // Under /proxy/, everything after the name belongs to the proxied request.
   const subresource = prefix === 'proxy' ? '' : (parts[at + 2] ?? '');
   const rest = parts.slice(prefix === 'proxy' ? at + 2 : at + 3);
   const verb = prefix ?? verbOf(method, name, search);
@@ -60,7 +63,7 @@ export function parseRequestInfo(method: string, rawPath: string, search: string
   return { type: 'resource', verb, path, ...resource, rest };
 }
 
-/** Old ways to say what is done, in front of what it is done to. */
+/** Legacy verb prefixes that precede the resource in the path. */
 const prefixes = ['watch', 'proxy'] as const;
 
 function verbOf(method: string, name: string, search: string): string {
@@ -69,11 +72,16 @@ function verbOf(method: string, name: string, search: string): string {
   return all === 'list' && asksForWatch(search) ? 'watch' : all;
 }
 
-/** What stands behind a Namespace's name belongs to the Namespace itself, and is no kind of objects in it. */
+/**
+ * Returns true if the segment after a Namespace's name is absent or a subresource of the Namespace
+ * itself.
+ */
 const isOfNamespace = (part: string | undefined): boolean =>
   part === undefined || part === 'status' || part === 'finalize';
 
-/** As Kubernetes reads booleans of a query: any value but `false` and `0` is true. */
+/**
+ * Parses `watch` as Kubernetes parses boolean parameters: any value except `false` and `0` is true.
+ */
 function asksForWatch(search: string): boolean {
   const match = /(?:^|&)watch(?:=([^&]*))?(?:&|$)/.exec(search);
   if (match === null) return false;
@@ -94,7 +102,7 @@ const readingVerbs: ReadonlySet<string> = new Set(['get', 'list', 'watch', 'head
 
 export const isReading = ({ verb }: RequestInfo): boolean => readingVerbs.has(verb);
 
-/** Requests that last as long as the client wants: no deadline, no place among the in-flight ones. */
+/** Long-running requests have no deadline and do not count as in flight. */
 export function isLongRunning(info: RequestInfo): boolean {
   if (info.type === 'path') return info.path.startsWith('/inspect/') && info.verb === 'get';
   if (info.verb === 'watch' || info.verb === 'proxy') return true;

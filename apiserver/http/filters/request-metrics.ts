@@ -1,23 +1,23 @@
-// RequestMetrics: counts and times of requests, kept in plain numbers so that counting costs a map lookup
-// and needs no library. apiserver/http/metrics/endpoint.ts prints them under upstream's names. `recordMetrics` is the stage.
+// Counts and times requests in plain numbers, so that recording costs one map lookup and needs no
+// library. The /metrics endpoint exports them under upstream's names.
 import type { Call, Stage } from '../request-context.js';
 import { RecentRequests } from './recent-requests.js';
 import { isLongRunning, type RequestInfo } from './request-info.js';
 
-/** Upper bounds in seconds, as kube-apiserver's apiserver_request_duration_seconds. */
+/** Bucket bounds in seconds, the same as in kube-apiserver's apiserver_request_duration_seconds. */
 export const durationBuckets = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45,
   60,
 ];
 
-/** Requests that differ in nothing but their answer's code. */
+/** The metrics of requests whose labels are equal except for the response code. */
 export interface RequestSeries {
-  /** As they are printed: `component="apiserver",dry_run="",...`. */
+  /** The formatted labels, such as `component="apiserver",dry_run="",...`. */
   readonly labels: string;
   readonly countByCode: Map<number, number>;
   count: number;
   sumSeconds: number;
-  /** Not cumulative; one more than there are bounds. */
+  /** Non-cumulative counts, with one extra bucket for +Inf. */
   readonly buckets: number[];
 }
 
@@ -26,15 +26,18 @@ export interface KindCount {
   mutating: number;
 }
 
-/** All built-in kinds used in every way make some 1,000; what custom resources add beyond this counts as one. */
+/**
+ * Built-in resources produce about 1,000 series. Beyond this limit, new series are merged into one
+ * per verb.
+ */
 const seriesMax = 2000;
 
 export class RequestMetrics {
   readonly inFlight: KindCount = { readOnly: 0, mutating: 0 };
   readonly rejected: KindCount = { readOnly: 0, mutating: 0 };
-  /** Open watches by resource. */
+  /** The number of open watches, by `group/version/resource`. */
   readonly longRunning = new Map<string, number>();
-  /** Events sent by group version and kind. */
+  /** The number of events sent, by `group/version/kind`. */
   readonly watchEvents = new Map<string, number>();
   readonly recent = new RecentRequests();
   readonly #series = new Map<string, RequestSeries>();
@@ -56,7 +59,7 @@ export class RequestMetrics {
   #seriesOf(call: Call): RequestSeries {
     const { info } = call;
     const verb = verbOf(call);
-    // What is not served is named by the client, as it likes: all of that is one.
+    // Paths that are not served share one series, because the client controls their names.
     const place =
       info.type === 'resource' && call.isServed
         ? `${info.group}/${info.version}/${info.plural}/${info.subresource}/${scopeOf(info)}`
@@ -96,7 +99,7 @@ export class RequestMetrics {
   }
 }
 
-/** Upstream counts these by their path. */
+/** Upstream labels these endpoints by their path. */
 const ownPaths: ReadonlySet<string> = new Set(['/healthz', '/livez', '/metrics', '/readyz']);
 
 const noLabels = {
@@ -110,7 +113,7 @@ const noLabels = {
   version: '',
 };
 
-/** Values of the server's own words: nothing in them needs escaping. */
+/** The label values come from the server, so they need no escaping. */
 const newSeries = (labels: Partial<typeof noLabels>): RequestSeries => ({
   labels: Object.entries({ ...noLabels, ...labels })
     .map(([name, value]) => `${name}="${value}"`)
@@ -124,7 +127,7 @@ const newSeries = (labels: Partial<typeof noLabels>): RequestSeries => ({
 const countedMethods: ReadonlySet<string> = new Set(['DELETE', 'PATCH', 'POST', 'PUT']);
 const applyMediaType = 'application/apply-patch+yaml';
 
-/** Upstream's label: the method, with what it means here where that is more. */
+/** Returns upstream's `verb` label: the HTTP method, refined to WATCH, CONNECT, LIST or APPLY. */
 function verbOf({ method, info, request }: Call): string {
   if (info.verb === 'watch') return 'WATCH';
   if (info.type === 'resource' && isLongRunning(info)) return 'CONNECT';

@@ -1,6 +1,6 @@
-// Slots: what is open now, in an array whose places are used again. A Set would do, but one that sees thousands
-// of things come and go grows a chain of dead tables that keep what passed through them alive until the next full
-// collection: a tenth of the time of a GET went into moving such garbage.
+// A collection of short-lived items, stored in an array with reusable slots. A Set with high churn
+// leaves a chain of obsolete hash tables that retain their items until the next full GC, which cost
+// a tenth of the time of a GET.
 
 export class Slots<T extends object> {
   readonly #items: (T | undefined)[] = [];
@@ -10,7 +10,7 @@ export class Slots<T extends object> {
     return this.#items.length - this.#free.length;
   }
 
-  /** The place, to be given to delete() exactly once. */
+  /** Returns the item's slot, which must be passed to `delete` exactly once. */
   add(item: T): number {
     const slot = this.#free.pop() ?? this.#items.length;
     this.#items[slot] = item;
@@ -22,7 +22,7 @@ export class Slots<T extends object> {
     this.#free.push(slot);
   }
 
-  /** In no particular order. */
+  /** Returns the items in no particular order. */
   items(): T[] {
     return this.#items.filter((item) => item !== undefined);
   }

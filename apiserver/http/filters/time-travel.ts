@@ -1,5 +1,6 @@
-// `/at/1234/api/v1/pods` is /api/v1/pods as the store was at revision 1234: kubectl takes a server's URL with a path, and puts
-// it before everything it asks for. Who may read now may read then; nobody changes the past.
+// Time travel: `/at/1234/api/v1/pods` serves /api/v1/pods as of revision 1234. This works with
+// kubectl, which prefixes every request with the path of the server URL. Reads are authorized as
+// usual, and writes are rejected.
 import { ApiError, badRequest } from '../../apimachinery/api-error.js';
 import type { Stage } from '../request-context.js';
 import { isReading, type RequestInfo } from './request-info.js';
@@ -7,9 +8,9 @@ import { isReading, type RequestInfo } from './request-info.js';
 const prefix = '/at/';
 
 export interface Moment {
-  /** Undefined: now. */
+  /** Undefined for the current state. */
   readonly revision: number | undefined;
-  /** Without the prefix. */
+  /** The path without the `/at/REVISION` prefix. */
   readonly path: string;
 }
 
@@ -20,11 +21,11 @@ export function momentOf(path: string): Moment {
   if (digits === '') return { revision: undefined, path };
   const revision = Number(digits);
   if (revision === 0 || !Number.isSafeInteger(revision))
-    throw badRequest(`there is no revision ${digits}: they begin with 1`);
+    throw badRequest(`invalid revision ${digits}: revisions start at 1`);
   return { revision, path: rest === '' ? '/' : rest };
 }
 
-/** Questions that are asked by POST. */
+/** Reviews use POST but modify nothing. */
 const reviewGroups: ReadonlySet<string> = new Set([
   'authentication.k8s.io',
   'authorization.k8s.io',
@@ -45,7 +46,7 @@ export const keepPast: Stage = ({ revision, info }) => {
   throw new ApiError(
     405,
     'MethodNotAllowed',
-    `this is the past, revision ${revision}: it can be read, not changed (eval "$(frontdesk at now)" leads back)`,
+    `revision ${revision} is historical and read-only (run eval "$(frontdesk at now)" to return to the present)`,
     { details: {} },
   );
 };

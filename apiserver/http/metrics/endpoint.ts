@@ -1,5 +1,5 @@
-// /metrics: everything counted elsewhere, printed in Prometheus' text form under upstream's names. A new metric is a row in one
-// of the functions below. Loaded with apiserver/http/endpoints/non-resource-routes.ts; counting does not wait for it. The families of requests: request-metrics-writer.ts.
+// Serves /metrics in the Prometheus text format, under upstream's metric names. The values are
+// counted elsewhere, so counting does not depend on this lazily loaded module.
 import { Counter, Gauge, Registry } from 'prom-client';
 import {
   metric,
@@ -20,14 +20,14 @@ export interface MetricsParts {
   readonly fairness: Fairness;
   readonly requests: RequestMetrics;
   readonly store: KeyValueStore;
-  /** Objects stored, by `plural.group`. */
+  /** Returns the number of stored objects by `plural.group`. */
   readonly storedObjects: () => Promise<ReadonlyMap<string, number>>;
   readonly auditDropped: () => number;
-  /** Of those who say who users are, and what they may do. */
+  /** Returns the authentication and authorization metrics. */
   readonly access: () => readonly MetricFamily[];
-  /** Undefined: the store is not in this process. */
+  /** Undefined if the store runs in another process. */
   readonly node: StoreNode | undefined;
-  /** Of the cluster. */
+  /** Aborts when the cluster shuts down. */
   readonly lifetime: AbortSignal;
 }
 
@@ -43,7 +43,7 @@ export function metricsPrinter(parts: MetricsParts): () => Promise<Reply> {
       ...snapshotFamilies(parts.node),
       await objectsFamily(parts),
     ];
-    // Made anew for each page: which labels a metric has comes with its values.
+    // Rebuild the registry for each scrape, because label names are derived from the samples.
     registry.clear();
     for (const family of families) addTo(registry, family);
     registry.registerMetric(runtime.collections);
@@ -62,7 +62,7 @@ function addTo(registry: Registry, { type, name, help, lines }: MetricFamily): v
     for (const { labels, value } of lines) counter.inc(labels, value);
   } else {
     const gauge = new Gauge(options);
-    // Without a value it would say 0.
+    // A gauge without samples would otherwise report 0.
     if (lines.length === 0) gauge.remove();
     for (const { labels, value } of lines) gauge.set(labels, value);
   }
@@ -73,19 +73,19 @@ function requestFamilies({ requests, auditDropped }: MetricsParts): MetricFamily
     family(
       'gauge',
       'apiserver_current_inflight_requests',
-      'Requests being served, long-running ones left out.',
+      'Number of in-flight requests, excluding long-running requests.',
       byKind(requests.inFlight),
     ),
     family(
       'counter',
       'apiserver_dropped_requests_total',
-      'Requests refused with 429.',
+      'Number of requests rejected with 429.',
       byKind(requests.rejected),
     ),
     family(
       'gauge',
       'apiserver_longrunning_requests',
-      'Watches open.',
+      'Number of open watches.',
       byPlace(requests.longRunning, 'resource', { verb: 'WATCH' }),
     ),
     family(
@@ -97,7 +97,7 @@ function requestFamilies({ requests, auditDropped }: MetricsParts): MetricFamily
     metric(
       'counter',
       'apiserver_audit_error_total',
-      'Audit lines that could not be written.',
+      'Number of audit events that could not be written.',
       auditDropped(),
     ),
   ];
@@ -122,7 +122,7 @@ const byKind = ({ readOnly, mutating }: KindCount): Sample[] => [
   [{ request_kind: 'mutating' }, mutating],
 ];
 
-/** `counts`: by `group/version/name`. */
+/** Builds samples from counts that are keyed by `group/version/name`. */
 const byPlace = (
   counts: ReadonlyMap<string, number>,
   label: string,
@@ -133,7 +133,10 @@ const byPlace = (
     return [{ ...more, group, version, [label]: name }, count];
   });
 
-/** Of the member's own only those that etcd does not have; none unless snapshots are scheduled. */
+/**
+ * Returns the member's snapshot metrics, which etcd does not have. They exist only if snapshots are
+ * scheduled.
+ */
 const snapshotFamilies = (node: StoreNode | undefined): MetricFamily[] =>
   (node?.metrics() ?? []).filter(({ name }) => name.startsWith('frontdesk_snapshot_'));
 
@@ -146,20 +149,20 @@ const storeGauges: readonly [name: string, help: string, read: (status: StoreSta
     ],
     [
       'etcd_server_is_leader',
-      'Whether this member leads (1) or not (0).',
+      'Whether this member is the leader (1) or not (0).',
       (s) => Number(s.isLeader),
     ],
     ['etcd_mvcc_db_total_size_in_bytes', 'Size of the store.', (s) => s.sizeBytes],
-    ['etcd_server_quota_backend_bytes', 'Most the store may hold.', (s) => s.quotaBytes],
+    ['etcd_server_quota_backend_bytes', 'Storage quota in bytes.', (s) => s.quotaBytes],
     ['etcd_debugging_mvcc_current_revision', 'Revision of the store.', (s) => s.revision],
     [
       'etcd_debugging_mvcc_compact_revision',
-      'Revision below which history is gone.',
+      'Revision of the last compaction.',
       (s) => s.compactRevision,
     ],
   ];
 
-/** A store that is away leaves its figures out. */
+/** The samples are omitted if the store is unavailable. */
 async function storeFamilies(store: KeyValueStore): Promise<MetricFamily[]> {
   const status = await store.status().catch(() => undefined);
   return storeGauges.map(([name, help, read]) =>

@@ -1,5 +1,6 @@
-// The two families of /metrics that grow with what clients ask for, written in pieces as the reader takes them: after all
-// kinds were used in every way they are 4 MB, which in one piece would hold up everybody else.
+// Writes the two metric families whose size depends on client requests, in chunks as the client
+// reads. They reach 4 MB once every resource and verb has been used, and building that at once
+// would block the event loop.
 import { ChunkBuilder } from '../response/chunk-builder.js';
 import {
   durationBuckets,
@@ -10,12 +11,12 @@ import {
 const total = 'apiserver_request_total';
 const duration = 'apiserver_request_duration_seconds';
 
-/** `rest`: the other families, printed. */
+/** `rest` holds the other metric families, already formatted. */
 export function* metricsPage(rest: string, { series }: RequestMetrics): Generator<Uint8Array> {
   const builder = new ChunkBuilder();
   builder.text(rest);
   builder.text(
-    `# HELP ${total} Requests answered, by what they asked for and the answer's code.\n# TYPE ${total} counter\n`,
+    `# HELP ${total} Number of requests, by verb, resource and response code.\n# TYPE ${total} counter\n`,
   );
   const all = [...series];
   for (const { labels, countByCode } of all) {

@@ -1,10 +1,15 @@
-// What Node tells of itself, under prom-client's names for it. Its own collectDefaultMetrics leaves a monitor of the event loop
-// and an observer of the garbage collector behind; these end with their cluster.
+// Node.js runtime metrics, under prom-client's names. Its collectDefaultMetrics leaks an event-loop
+// monitor and a GC observer, whereas these stop when the cluster does.
 import { constants, PerformanceObserver, type PerformanceEntry } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { Histogram } from 'prom-client';
-import { measureLoopDelay, metric, processMetrics, type MetricFamily } from '../../../store/index.js';
+import {
+  measureLoopDelay,
+  metric,
+  processMetrics,
+  type MetricFamily,
+} from '../../../store/index.js';
 
 const gcKinds: ReadonlyMap<unknown, string> = new Map([
   [constants.NODE_PERFORMANCE_GC_MAJOR, 'major'],
@@ -15,7 +20,7 @@ const gcKinds: ReadonlyMap<unknown, string> = new Map([
 
 export class RuntimeMetrics {
   readonly #delay = measureLoopDelay();
-  /** Of garbage. */
+  /** The durations of garbage collections. */
   readonly collections = new Histogram({
     name: 'nodejs_gc_duration_seconds',
     help: 'Garbage collection duration by kind: major, minor, incremental or weakcb.',
@@ -41,7 +46,7 @@ export class RuntimeMetrics {
 
   async families(): Promise<readonly MetricFamily[]> {
     return [
-      // The others are etcd's own names for some of them.
+      // The remaining process metrics are etcd's aliases for some of these.
       ...processMetrics().filter(({ name }) => name.startsWith('process_')),
       ...cpuFamilies(),
       await currentLag(),
@@ -74,10 +79,18 @@ async function currentLag(): Promise<MetricFamily> {
   const sinceMs = performance.now();
   await nextTurn();
   const seconds = (performance.now() - sinceMs) / 1000;
-  return metric('gauge', 'nodejs_eventloop_lag_seconds', 'How long this turn took.', seconds);
+  return metric(
+    'gauge',
+    'nodejs_eventloop_lag_seconds',
+    'Current event-loop lag in seconds.',
+    seconds,
+  );
 }
 
-/** What keeps the process alive; Node tells of handles and requests in functions without a contract. */
+/**
+ * Reports what keeps the process alive. Handles and requests come from undocumented Node.js
+ * functions.
+ */
 function activityFamilies(): MetricFamily[] {
   const namesFrom = (method: string): string[] => {
     const ask: unknown = Reflect.get(process, method);
@@ -119,8 +132,13 @@ function heapFamilies(): MetricFamily[] {
   return [
     metric('gauge', 'process_heap_bytes', 'Size of the heap.', heapTotal),
     metric('gauge', 'nodejs_heap_size_total_bytes', 'Size of the heap.', heapTotal),
-    metric('gauge', 'nodejs_heap_size_used_bytes', 'What of the heap is used.', heapUsed),
-    metric('gauge', 'nodejs_external_memory_bytes', 'Memory beside the heap.', external),
+    metric('gauge', 'nodejs_heap_size_used_bytes', 'Used heap size in bytes.', heapUsed),
+    metric(
+      'gauge',
+      'nodejs_external_memory_bytes',
+      'Memory used outside the V8 heap, in bytes.',
+      external,
+    ),
     ofSpaces('total', (space) => space.space_size),
     ofSpaces('used', (space) => space.space_used_size),
     ofSpaces('available', (space) => space.space_available_size),

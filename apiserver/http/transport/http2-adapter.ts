@@ -1,4 +1,5 @@
-// A stream of HTTP/2 as a request and its response, without the objects that node would make of it for programs written for HTTP/1.1.
+// Adapts an HTTP/2 stream to HttpRequest and HttpResponse, without the objects of Node's HTTP/1.1
+// compatibility API.
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
 import { constants, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
@@ -10,7 +11,7 @@ export class Http2Request implements HttpRequest {
   readonly headers: IncomingHttpHeaders;
   readonly socket: Socket;
   readonly #stream: ServerHttp2Stream;
-  /** Names and values by turns. */
+  /** Alternating header names and values. */
   readonly #sent: readonly string[];
 
   constructor(
@@ -25,21 +26,22 @@ export class Http2Request implements HttpRequest {
     this.socket = socket;
     this.#stream = stream;
     this.#sent = sent;
-    // A body without a length is told of as HTTP/1.1 does it: readers ask one question.
+    // Mark a body of unknown length as HTTP/1.1 does, so that readers need only one check.
     if (!stream.endAfterHeaders && headers['content-length'] === undefined) {
       headers['transfer-encoding'] = 'chunked';
     }
   }
 
   get headersDistinct(): NodeJS.Dict<string[]> {
-    const distinct = Object.create(null) as NodeJS.Dict<string[]>; // as: it has no members yet
+    // Safe because the object is empty.
+    const distinct = Object.create(null) as NodeJS.Dict<string[]>;
     for (let i = 0; i + 1 < this.#sent.length; i += 2) {
       (distinct[this.#sent[i] ?? ''] ??= []).push(this.#sent[i + 1] ?? '');
     }
     return distinct;
   }
 
-  /** A stream that its client reset without an error ends like a whole one, but is closed by then. */
+  /** A stream that the client reset with NO_ERROR also emits 'end', but it is closed by then. */
   get complete(): boolean {
     return this.#stream.endAfterHeaders || (this.#stream.readableEnded && !this.#stream.closed);
   }
@@ -54,26 +56,29 @@ export class Http2Request implements HttpRequest {
 
   reset(): void {
     this.#stream.close(constants.NGHTTP2_CANCEL);
-    // The frame may never leave: somebody who does not read is who gets it.
+    // Destroy the stream too, because RST_STREAM may never be sent to a client that is not reading.
     this.#stream.destroy();
   }
 }
 
-/** The stream is the response: it lacks only HTTP/1.1's way to begin one. */
+/** Turns the stream itself into a response by adding `writeHead` and `flushHeaders`. */
 export const responseOf = (stream: ServerHttp2Stream): HttpResponse =>
   Object.assign(stream, responseMethods);
 
-/** Node sends no higher one over HTTP/2. A webhook may refuse with any: the Status has its own. */
+/**
+ * Node.js rejects higher codes over HTTP/2. A webhook may deny with any code, which the Status body
+ * still carries.
+ */
 const highestCode = 599;
 
 const responseMethods = {
   writeHead(this: ServerHttp2Stream, code: number, headers: OutgoingHttpHeaders): void {
-    // The client has gone; what is written from now on goes nowhere.
+    // The client has disconnected, so further writes are discarded.
     if (this.closed || this.destroyed) return;
     this.respond({ ':status': Math.min(code, highestCode), ...headers });
   },
   flushHeaders(): void {
-    // They have left with the head.
+    // `writeHead` has already sent the headers.
   },
 };
 

@@ -1,6 +1,6 @@
-// HTTP/2 on the API's port, for clients that choose it while they shake hands (ALPN). Each stream is a request like any other; this
-// file keeps the connections: how many streams, how long an idle one stays, how they end. What clients must not do (floods of resets
-// and header frames) nghttp2 counts itself, and ends their connection. Read next: http2-adapter.ts.
+// Manages the HTTP/2 connections of clients that select it through ALPN: stream limits, idle
+// timeouts, keepalive pings and shutdown. Each stream is handled as an ordinary request. nghttp2
+// itself detects floods of resets and header frames and closes the connection.
 import {
   constants,
   performServerHandshake,
@@ -19,7 +19,9 @@ import { DeadlineQueue } from '../filters/deadline-queue.js';
 
 export interface Http2Limits {
   readonly streamsPerConnectionMax: number;
-  /** On all connections together: a stream costs memory as a connection of HTTP/1.1 does. */
+  /**
+   * The limit across all connections. A stream costs memory just as an HTTP/1.1 connection does.
+   */
   readonly streamsMax: number;
   readonly headerBytesMax: number;
   readonly idleTimeoutMs: number;
@@ -27,23 +29,24 @@ export interface Http2Limits {
 
 type Begin = (request: HttpRequest, response: HttpResponse) => void;
 
-/** How much of a body may be on its way before it is read: of one stream, and of a connection. */
+/** The flow-control windows for request bodies, per stream and per connection. */
 const streamWindowBytes = 256 * 1024;
 const connectionWindowBytes = 1024 * 1024;
-/** Of one connection, with what waits to be sent. While it has more, new streams are refused. */
+/** The memory limit per session, including pending output. Above it, new streams are refused. */
 const memoryMbMax = 64;
 /**
- * So often a client is asked whether it is there, and so long it may take to say so. Of one that leaves while it sends and is sent
- * something Node may never hear, and its requests would go on for ever.
+ * The keepalive ping interval, which is also the ping timeout. Node.js may never notice a client
+ * that disappears during a two-way transfer, and its requests would then run forever.
  */
 const pingEveryMs = 150_000;
 /**
- * Pings and settings, each to be answered: so many at once, and so many a second, as nghttp2 allows of resets. It counts these only as long
- * as their answers wait, and they do not where Node reads little at a time.
+ * The burst and rate limits for PING and SETTINGS frames, equal to nghttp2's limits for resets.
+ * nghttp2 counts these frames only while their acknowledgements are queued, which does not happen
+ * when Node.js reads little at a time.
  */
 const callsAtOnceMax = 1_000;
 const callsPerSecondMax = 33;
-/** How long a client may take to close what the server has said goodbye to. */
+/** How long a client may take to close the connection after GOAWAY. */
 const goodbyeMs = 1000;
 
 interface Connection {
@@ -69,7 +72,7 @@ export class Http2Connections {
     this.#idle = new DeadlineQueue(limits.idleTimeoutMs);
   }
 
-  /** From now on `server` hands over connections whose clients chose HTTP/2. */
+  /** Takes over the server's new connections that negotiate HTTP/2. */
   takeFrom(server: Server): void {
     const others = server.listeners('secureConnection');
     server.removeAllListeners('secureConnection');
@@ -79,7 +82,7 @@ export class Http2Connections {
     });
   }
 
-  /** No new requests; a connection ends with its last stream. */
+  /** Sends GOAWAY on all connections. Each closes when its last stream ends. */
   sayGoodbye(): void {
     for (const { session } of this.#connections) session.close();
   }
@@ -105,7 +108,7 @@ export class Http2Connections {
     this.#rest(connection);
     this.#pingLater(connection);
     this.#limitCalls(connection);
-    // A client that breaks the protocol has lost its connection already.
+    // A protocol error has already closed the connection.
     session.on('error', () => undefined);
     const serve = (
       stream: ServerHttp2Stream,
@@ -128,7 +131,7 @@ export class Http2Connections {
     headers: IncomingHttpHeaders,
     sent: readonly string[],
   ): void {
-    // A client that leaves in the middle is no failure of ours.
+    // A client that disconnects mid-request is not a server error.
     stream.on('error', () => undefined);
     if (stream.destroyed || stream.closed) return;
     if (this.#open >= this.#limits.streamsMax) {
@@ -145,7 +148,7 @@ export class Http2Connections {
     });
     if (!stream.endAfterHeaders) {
       if (headers.expect === '100-continue') stream.additionalHeaders({ ':status': 100 });
-      // The client may stop sending a body that the answer has not waited for.
+      // Tell the client to stop sending a body that was not needed for the response.
       stream.once('finish', () => {
         if (!stream.readableEnded) stream.close();
       });
@@ -160,7 +163,8 @@ export class Http2Connections {
       const nowMs = this.#clock.monotonic();
       left = Math.min(callsAtOnceMax, left + ((nowMs - sinceMs) * callsPerSecondMax) / 1000) - 1;
       sinceMs = nowMs;
-      // Not at once: Node 20 loops for ever in a session that ends while it hands out what it has read.
+      // Defer, because Node.js 20 loops forever if a session is destroyed while it is dispatching
+      // frames.
       if (left < 0) setImmediate(() => socket.destroy());
     };
     session.on('ping', count);

@@ -1,5 +1,6 @@
-// The listener: TLS 1.2 and up, HTTP/1.1 and where it is offered HTTP/2 (http2.ts), one Call a request through the pipeline, and the limits that
-// protect the process from its clients: headers, slow senders, idle and too many connections.
+// The HTTPS listener (TLS 1.2 or later, HTTP/1.1 and optionally HTTP/2). It passes each request to
+// the filter chain, and limits header sizes, slow clients, idle connections and the connection
+// count.
 import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -30,25 +31,25 @@ import { answerUpgrades } from './upgrade.js';
 
 export interface ListenerConfig {
   readonly bindAddress: string;
-  /** 0: any free one. */
+  /** 0 selects a free port. */
   readonly port: number;
   readonly serving: KeyPair;
-  /** PEM: issuers of client certificates. */
+  /** The client CA certificates, in PEM. */
   readonly clientAuthorities: readonly string[];
   readonly connectionsMax: number;
   readonly requestTimeoutMs: number;
-  /** 0: HTTP/2 is not offered. */
+  /** 0 disables HTTP/2. */
   readonly http2StreamsMax: number;
 }
 
 const headerBytesMax = 64 * 1024;
 const headersTimeoutMs = 10_000;
 const idleTimeoutMs = 90_000;
-const arrivingMax = 4096; // the system keeps them until they are taken in
+const arrivingMax = 4096; // The OS queues connections until they are accepted.
 const watchQueueBytesMax = 1024 * 1024;
-/** How long requests get to finish once the listener closes; watches are ended at once. */
+/** How long requests may take to finish once the listener closes. Watches end immediately. */
 const closeGraceMs = 300;
-/** More, while answers are on their way: a busy client takes them late. */
+/** Additional time while responses are still being sent, because a busy client reads them late. */
 const sendingGraceMs = 2_000;
 const closeAgainMs = 50;
 
@@ -59,11 +60,11 @@ export class Listener {
   readonly #server: Server;
   #secrets: SecureContextOptions;
   readonly #clock: Clock;
-  /** Until when answers must have been taken. */
+  /** The deadlines by which clients must have read their responses. */
   readonly #sending: DeadlineQueue;
   readonly #sendingMaxMs: number;
   readonly #open = new Slots<HttpResponse>();
-  /** Of these, those that are whole wherever they end. */
+  /** The open responses that are streams, which can be ended cleanly at any point. */
   readonly #streams = new WeakSet<HttpResponse>();
   #http2: Http2Connections | undefined;
   #handshakes: Handshakes | undefined;
@@ -82,7 +83,7 @@ export class Listener {
     this.#clock = clock;
   }
 
-  /** Rejects with the system's error when the address cannot be had. */
+  /** Rejects with the system error if the address cannot be bound. */
   static async listen(
     config: ListenerConfig,
     handler: Handler,
@@ -93,7 +94,7 @@ export class Listener {
       createServer({
         ...tlsOptionsOf(config.serving, config.clientAuthorities),
         requestCert: true,
-        // Who presents no certificate, or another's, may still have a token: authenticate decides.
+        // A client without a valid certificate may have a token, so authentication decides.
         rejectUnauthorized: false,
         handshakeTimeout: headersTimeoutMs,
         maxHeaderSize: headerBytesMax,
@@ -112,13 +113,13 @@ export class Listener {
     const turnstile = new Turnstile();
     const begin = (request: HttpRequest, response: HttpResponse): void => {
       turnstile.enter(request.socket, headBytes(request), () => {
-        // The client may have left while it waited; then there is nobody to ask for a certificate, and nobody to answer.
+        // The client may have disconnected while queued, and its certificate is then unavailable.
         if (response.destroyed || request.socket.destroyed) return;
         void listener.#serve(request, response, handler, failures);
       });
     };
     const take = (request: IncomingMessage, response: ServerResponse): void => {
-      // A client that leaves in the middle is no failure of ours.
+      // A client that disconnects mid-request is not a server error.
       response.on('error', () => response.destroy());
       if (listener.#isClosing) response.setHeader('Connection', 'close');
       endEmptyBody(request);
@@ -142,14 +143,14 @@ export class Listener {
   }
 
   get port(): number {
-    // as: a server that listens on TCP has an address of this form.
+    // Safe because the server listens on TCP.
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** New connections are served with this certificate, and may show client certificates of these issuers. */
+  /** Replaces the serving certificate and the client CAs for new connections. */
   secure(serving: KeyPair, clientAuthorities: readonly string[]): void {
     const secrets = tlsOptionsOf(serving, clientAuthorities);
-    // OpenSSL reads all keys anew.
+    // Skip unchanged options, because OpenSSL would parse all keys again.
     if (isDeepStrictEqual(secrets, this.#secrets)) return;
     this.#secrets = secrets;
     this.#server.setSecureContext(secrets);
@@ -157,8 +158,9 @@ export class Listener {
   }
 
   /**
-   * Ends open streams, gives requests in work the grace time, then closes everything. Node destroys
-   * connections whose response is ended but not yet flushed, so the server closes after the responses.
+   * Ends open streams, gives in-flight requests a grace period, and then closes all connections.
+   * The server is closed last, because Node.js destroys connections whose response has ended but is
+   * not yet flushed.
    */
   async close(): Promise<void> {
     this.#isClosing = true;
@@ -174,7 +176,7 @@ export class Listener {
         cancel();
         resolve();
       });
-      // A connection that was still shaking hands is one of these only later.
+      // Repeat, because a connection is tracked by the server only after its TLS handshake.
       const closeAll = (): void => {
         this.#server.closeAllConnections();
         for (const response of this.#open.items()) response.destroy();
@@ -207,7 +209,10 @@ export class Listener {
     });
   }
 
-  /** Who does not read an answer would keep its place in flight, and what the answer holds, for ever. */
+  /**
+   * Disconnects a client that does not read its response, which would otherwise hold its seats and
+   * buffers forever.
+   */
   #limitSending(call: Call): void {
     call.onFinish(
       this.#sending.add(this.#clock, () => {

@@ -1,4 +1,5 @@
-// Requests that would change the protocol of their connection: node leaves those to us as soon as one such protocol is served.
+// Handles HTTP Upgrade requests. Once an 'upgrade' listener exists, Node.js passes all of them to
+// it, whatever the protocol.
 import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
@@ -13,15 +14,16 @@ export function answerUpgrades(
   begin: (request: HttpRequest, response: HttpResponse) => void,
 ): void {
   const take = (request: IncomingMessage, socket: Socket, early: Buffer): void => {
-    // Behind other answers it would come before them, or in their middle.
+    // Do not upgrade while earlier pipelined responses are pending, because the output would
+    // interleave.
     const answer = isOwed(socket) ? undefined : webSocketAnswer(request);
     if (answer !== undefined) {
       const [protocol] = offeredProtocols(request.headers['sec-websocket-protocol']).others;
       begin(request, new WebSocketResponse(socket, answer, protocol, early));
       return;
     }
-    // Other protocols are not ours: the request is read once more, as one that does not ask, and the connection's last: each time
-    // would leave listeners on it.
+    // For any other protocol, parse the request again without its Upgrade header. Close the
+    // connection afterwards, because each reparse leaves listeners on the socket.
     socket.unshift(Buffer.concat([headWithoutUpgrade(request), early]));
     server.emit('secureConnection', socket);
   };

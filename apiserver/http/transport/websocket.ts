@@ -1,12 +1,15 @@
-// Watches over WebSocket (RFC 6455), which fabric8's Java client asks for first: each event is a message. The pipeline sees a
-// response like any other; whoever is refused is told so in HTTP.
+// Watches over WebSocket (RFC 6455), which fabric8's Java client tries first. Each event is one
+// message. The filter chain sees an ordinary response, and errors are sent as plain HTTP.
 import { createHash } from 'node:crypto';
 import { STATUS_CODES, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { Writable } from 'node:stream';
 import type { HttpResponse } from './types.js';
 
-/** What the client's key is answered with; undefined: it asks for something else. */
+/**
+ * Returns the Sec-WebSocket-Accept value, or undefined if the request is not an acceptable
+ * WebSocket watch.
+ */
 export function webSocketAnswer({
   method,
   url = '',
@@ -20,8 +23,9 @@ export function webSocketAnswer({
 }
 
 /**
- * Browsers let any page open a WebSocket, and would show it our certificate's user: other pages get an answer they cannot read.
- * Over http:// anybody on the way could make a page of our name.
+ * Prevents cross-site WebSocket hijacking. Browsers let any page open a WebSocket with the user's
+ * client certificate, so other origins get a plain HTTP response that they cannot read. An http://
+ * origin is not trusted, because a network attacker could forge it.
  */
 const isOwnOrigin = ({ origin, host = '' }: IncomingMessage['headers']): boolean =>
   origin === undefined || origin === `https://${host}`;
@@ -36,10 +40,13 @@ export class WebSocketResponse extends Writable implements HttpResponse {
   readonly #protocol: string | undefined;
   headersSent = false;
   #isUpgraded = false;
-  /** A long event comes in pieces, each a frame of one message. */
+  /** True in the middle of a long event, which is sent as several frames of one message. */
   #isInEvent = false;
 
-  /** `protocol`: of those that the client offers. `early`: what it has sent behind its request. */
+  /**
+   * `protocol` is one of the subprotocols that the client offered. `early` holds any bytes received
+   * after the request.
+   */
   constructor(socket: Socket, answer: string, protocol: string | undefined, early: Uint8Array) {
     super();
     this.socket = socket;
@@ -48,17 +55,17 @@ export class WebSocketResponse extends Writable implements HttpResponse {
     const incoming = new ClientFrames();
     const take = (bytes: Uint8Array): void => {
       const { ping, isClosing } = incoming.take(bytes);
-      // Before the head it would be the answer; who does not read gets no more of them.
+      // Send no pong before the HTTP response, or to a client that is not reading.
       if (ping && this.#isUpgraded && !socket.writableNeedDrain && !this.writableEnded)
         socket.write(frame(opcodes.pong, ping));
       if (isClosing) this.end();
     };
-    // A write fails when the client has just left: that ends the response, and nothing else.
+    // A write fails if the client has just disconnected, which only ends this response.
     this.on('error', () => undefined);
     take(early);
     socket.on('data', take);
     socket.on('end', () => this.end());
-    socket.on('error', () => undefined); // 'close' follows
+    socket.on('error', () => undefined); // A 'close' event follows.
     socket.on('close', () => this.destroy());
   }
 
@@ -70,7 +77,7 @@ export class WebSocketResponse extends Writable implements HttpResponse {
       ? {
           ...{ Upgrade: 'websocket', Connection: 'Upgrade' },
           'Sec-WebSocket-Accept': this.#answer,
-          // A browser that offers some gives up without an answer to it.
+          // A browser that offers subprotocols fails the connection unless one is selected.
           'Sec-WebSocket-Protocol': this.#protocol,
         }
       : { ...headers, Connection: 'close' };
@@ -82,7 +89,7 @@ export class WebSocketResponse extends Writable implements HttpResponse {
   }
 
   flushHeaders(): void {
-    // They have left with the head.
+    // `writeHead` has already sent the headers.
   }
 
   override _write(bytes: Buffer, _: string, done: (error?: Error | null) => void): void {
@@ -113,7 +120,7 @@ export class WebSocketResponse extends Writable implements HttpResponse {
 
 const endOfLine = 0x0a;
 
-/** Events are lines: there may be several of them in one piece, and the last may go on in the next. */
+/** Splits bytes into lines, one per event. The last line may continue in the next write. */
 function linesOf(bytes: Buffer): Buffer[] {
   const lines: Buffer[] = [];
   for (let start = 0; start < bytes.length;) {
@@ -127,7 +134,9 @@ function linesOf(bytes: Buffer): Buffer[] {
 const frame = (opcode: number, payload: Uint8Array): Buffer =>
   Buffer.concat([head(isLast | opcode, payload.length), payload]);
 
-/** `first`: the opcode, and whether its message ends here. A server does not mask. */
+/**
+ * Builds a frame header. `first` holds the FIN bit and the opcode. Server frames are not masked.
+ */
 function head(first: number, length: number): Buffer {
   if (length < 126) return Buffer.of(first, length);
   if (length < 0x10000) return Buffer.of(first, 126, length >> 8, length & 0xff);
@@ -137,12 +146,15 @@ function head(first: number, length: number): Buffer {
 }
 
 interface Heard {
-  /** What the last one said: RFC 6455 leaves it to us to answer no other of those that come at once. */
+  /** The payload of the last ping. RFC 6455 allows replying to only the most recent one. */
   readonly ping: Uint8Array | undefined;
   readonly isClosing: boolean;
 }
 
-/** What somebody says who is to listen: of messages nothing is kept, of frames that control the connection at most 125 bytes. */
+/**
+ * Parses a watch client's frames. Data frames are discarded, and at most 125 bytes of a control
+ * frame are buffered.
+ */
 class ClientFrames {
   #held = Buffer.alloc(0);
   #passedOver = 0;
@@ -164,7 +176,10 @@ class ClientFrames {
   }
 }
 
-/** Of the frame at `at`. Undefined: its head is not all there, or what it says, if it controls the connection. */
+/**
+ * Returns the end of the frame at `offset`, or undefined if its header, or the payload of a control
+ * frame, is incomplete.
+ */
 function endOfFrame(held: Buffer, at: number): number | undefined {
   if (held.length < at + 2) return undefined;
   const short = held.readUInt8(at + 1) & 0x7f;
@@ -175,7 +190,7 @@ function endOfFrame(held: Buffer, at: number): number | undefined {
   return start + (short === 126 ? held.readUInt16BE(at + 2) : held.readUIntBE(at + 4, 6));
 }
 
-/** Without its mask. */
+/** Returns the unmasked payload of a control frame. */
 function shortPayload(held: Buffer, at: number): Uint8Array {
   const start = at + 6;
   const length = held.readUInt8(at + 1) & 0x7f;
