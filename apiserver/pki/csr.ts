@@ -104,10 +104,10 @@ function read(der: Buffer): CertificateRequest | undefined {
   const [, subject, publicKey, attributes] = elementsOf(contentOf(info, tag.sequence));
   if (info === undefined || subject === undefined || publicKey === undefined) throw new NotDer();
   const [method] = elementsOf(contentOf(algorithm, tag.sequence));
-  const hash = hashes[dottedOf(contentOf(method, tag.identifier))];
+  const hash = hashes[dottedOf(contentOf(method, tag.oid))];
   const key = createPublicKey({ key: publicKey.whole, format: 'der', type: 'spki' });
   // Skip the BIT STRING's count of unused bits, which is zero.
-  const signed = contentOf(signature, tag.bits).subarray(1);
+  const signed = contentOf(signature, tag.bitString).subarray(1);
   if (hash === undefined || !verify(hash, info.whole, key, signed)) return undefined;
   const names = namesIn(subject);
   const otherNames = otherNamesIn(attributes);
@@ -146,7 +146,7 @@ function namesIn(subject: Element | undefined): readonly Part[] {
   return elementsOf(contentOf(subject, tag.sequence)).flatMap((set) =>
     elementsOf(contentOf(set, tag.set)).map((part): Part => {
       const [type, text] = elementsOf(contentOf(part, tag.sequence));
-      return [dottedOf(contentOf(type, tag.identifier)), textOf(text)];
+      return [dottedOf(contentOf(type, tag.oid)), textOf(text)];
     }),
   );
 }
@@ -159,18 +159,18 @@ function textOf(element: Element | undefined): string {
   const encoding = encodings[type];
   if (encoding === undefined) throw new NotDer();
   // A BMPString is big-endian, and Go drops a trailing NUL from it.
-  return type === tag.wideText
+  return type === tag.bmpString
     ? Buffer.from(content).swap16().toString('utf16le').replace(/\0$/, '')
     : content.toString(encoding);
 }
 
 const encodings: Readonly<Record<number, BufferEncoding>> = {
-  [tag.text]: 'utf8',
-  [tag.digits]: 'latin1',
-  [tag.printableText]: 'latin1',
-  [tag.oldText]: 'latin1',
-  [tag.plainText]: 'latin1',
-  [tag.wideText]: 'utf16le',
+  [tag.utf8String]: 'utf8',
+  [tag.numericString]: 'latin1',
+  [tag.printableString]: 'latin1',
+  [tag.teletexString]: 'latin1',
+  [tag.ia5String]: 'latin1',
+  [tag.bmpString]: 'utf16le',
 };
 
 const extensionRequest = '1.2.840.113549.1.9.14';
@@ -180,12 +180,12 @@ const subjectAltName = '2.5.29.17';
 function otherNamesIn(attributes: Element | undefined): Buffer | undefined {
   for (const attribute of attributes === undefined ? [] : elementsOf(attributes.content)) {
     const [type, values] = elementsOf(contentOf(attribute, tag.sequence));
-    if (dottedOf(contentOf(type, tag.identifier)) !== extensionRequest) continue;
+    if (dottedOf(contentOf(type, tag.oid)) !== extensionRequest) continue;
     const [list] = elementsOf(contentOf(values, tag.set));
     for (const extension of elementsOf(contentOf(list, tag.sequence))) {
       const parts = elementsOf(contentOf(extension, tag.sequence));
-      if (dottedOf(contentOf(parts[0], tag.identifier)) === subjectAltName)
-        return contentOf(parts.at(-1), tag.octets);
+      if (dottedOf(contentOf(parts[0], tag.oid)) === subjectAltName)
+        return contentOf(parts.at(-1), tag.octetString);
     }
   }
   return undefined;

@@ -2,18 +2,18 @@
 
 export const tag = {
   integer: 0x02,
-  bits: 0x03,
-  octets: 0x04,
-  identifier: 0x06,
-  text: 0x0c,
-  digits: 0x12,
-  printableText: 0x13,
-  oldText: 0x14,
-  plainText: 0x16,
+  bitString: 0x03,
+  octetString: 0x04,
+  oid: 0x06,
+  utf8String: 0x0c,
+  numericString: 0x12,
+  printableString: 0x13,
+  teletexString: 0x14,
+  ia5String: 0x16,
   utcTime: 0x17,
   generalTime: 0x18,
-  /** BMPString, which is UTF-16. */
-  wideText: 0x1e,
+  /** Big-endian UTF-16. */
+  bmpString: 0x1e,
   sequence: 0x30,
   set: 0x31,
 } as const;

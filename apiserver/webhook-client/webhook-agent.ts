@@ -51,7 +51,7 @@ export class WebhookAgent extends Agent {
   }
 
   override createConnection(
-    options: RequestOptions & { readonly whom?: string },
+    options: RequestOptions & { readonly fairnessKey?: string },
     made: (error: Error | null, socket?: Duplex) => void,
   ): undefined {
     const begin = (): void => {
@@ -59,9 +59,9 @@ export class WebhookAgent extends Agent {
       if (socket) made(null, socket);
     };
     if (this.#waiting.size === 0 && this.#begun === 0) setImmediate(this.#nextTurn);
-    const { whom = '' } = options;
-    const queue = this.#waiting.get(whom);
-    if (queue === undefined) this.#waiting.set(whom, [begin]);
+    const { fairnessKey = '' } = options;
+    const queue = this.#waiting.get(fairnessKey);
+    if (queue === undefined) this.#waiting.set(fairnessKey, [begin]);
     else queue.push(begin);
     this.#beginSome();
     return undefined;
@@ -85,10 +85,10 @@ export class WebhookAgent extends Agent {
   #takeNext(): (() => void) | undefined {
     const [next] = this.#waiting;
     if (next === undefined) return undefined;
-    const [whom, queue] = next;
+    const [fairnessKey, queue] = next;
     const begin = queue.shift();
-    this.#waiting.delete(whom);
-    if (queue.length > 0) this.#waiting.set(whom, queue);
+    this.#waiting.delete(fairnessKey);
+    if (queue.length > 0) this.#waiting.set(fairnessKey, queue);
     return begin;
   }
 }

@@ -249,7 +249,7 @@ const postHttp1 = (call: CallContext): Promise<WebhookResponse> =>
       signal,
       agent: pool.agent,
       // The agent opens connections round-robin by this key.
-      whom: call.user,
+      fairnessKey: call.user,
     };
     let hasResponse = false;
     const request = httpsRequest(options, (body) => {

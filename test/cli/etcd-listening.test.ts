@@ -89,7 +89,7 @@ describe('frontdesk etcd', () => {
     await writeFile(join(folder, 'no.crl'), 'nothing');
     const etcd = new Etcd([...flags, ...quick, '--auto-tls', '--client-crl-file=no.crl']);
     const { error } = await etcd.says('failed to start etcd');
-    expect(error).toBe('--client-crl-file: no certificate revocation list in it');
+    expect(error).toBe('--client-crl-file: the file contains no certificate revocation list');
     expect(await etcd.exited).toBe(1);
   });
 });

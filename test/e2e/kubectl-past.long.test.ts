@@ -78,7 +78,7 @@ describe('kubectl in the past', () => {
   it('changes nothing, and says why', async () => {
     const { code, stderr } = await then('delete', 'deployment', 'web');
     expect(code).toBe(1);
-    expect(stderr).toContain(`this is the past, revision ${revision}: it can be read, not changed`);
+    expect(stderr).toContain(`revision ${revision} is historical and read-only`);
   });
 
   it('watches what stands still', async () => {

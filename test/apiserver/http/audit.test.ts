@@ -246,7 +246,7 @@ it('what became of a write is written down, although its client left', async () 
   expect(events.find(({ requestURI }) => String(requestURI).endsWith('services'))).toMatchObject({
     sourceIPs: ['127.0.0.1'],
     requestObject: { metadata: { name: 'a' } },
-    responseStatus: { code: 504, message: 'Timeout: the request was given up' },
+    responseStatus: { code: 504, message: 'Timeout: the request was aborted' },
   });
 });
 

@@ -101,7 +101,7 @@ describe('rules for certificates', () => {
       one.toString(),
     ]) {
       await writeFile(crlFile, nonsense);
-      expect(again).toThrow('no certificate revocation list in it');
+      expect(again).toThrow('the file contains no certificate revocation list');
     }
   });
 

@@ -64,7 +64,7 @@ describe.each([
   });
 
   it.each([
-    ['is too large', gzipSync(Buffer.alloc(9 * 2 ** 20)), 'the answer has more than'],
+    ['is too large', gzipSync(Buffer.alloc(9 * 2 ** 20)), 'the response has more than'],
     ['is corrupt', 'not gzip', 'incorrect header check'],
   ])('fails if its gzip body %s', async (_what, body, message) => {
     const call = await start(respond(200, { 'content-encoding': 'gzip' }, body));
