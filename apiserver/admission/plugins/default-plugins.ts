@@ -1,6 +1,6 @@
 // The admission plugins that are enabled by default. --disable-admission-plugins can disable those
-// that also exist in kube-apiserver; flags/plugin-names.ts lists them in execution order. Plugins
-// that are off by default are in optional/optional-plugins.ts.
+// that also exist in kube-apiserver; flags/admission-plugin-order.ts lists them in execution order.
+// Plugins that are off by default are in optional/optional-plugins.ts.
 import type { AdmissionPlugin } from '../chain.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { certificateRights } from './certificate-approval-signing.js';

@@ -200,7 +200,7 @@ async function change(
     const changed = isPatch
       ? await inLaterTurns(applyJsonPatch(current, made))
       : merged(parts.typeOf(asked, current.kind), current, made, asked !== resource);
-    if (!isJsonObject(changed)) return 'the result is no object';
+    if (!isJsonObject(changed)) return 'the result is not an object';
     const fitted = isPatch ? refitted(parts, asked, changed) : parts.refit(asked, changed);
     replaceMembers(object, await inVersion(fitted, asked, resource, { user }));
     return undefined;

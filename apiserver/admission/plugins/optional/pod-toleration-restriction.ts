@@ -83,7 +83,7 @@ export function podTolerationRestriction(
 function podOf(request: AdmissionRequest): KubeObject | undefined {
   const pod = objectOf(request, '', 'pods', ['CREATE', 'UPDATE']);
   if (children(pod, 'spec', 'tolerations').length > tolerationsMax)
-    throw refusal(request, `a Pod may have ${tolerationsMax} tolerations here`);
+    throw refusal(request, `a Pod may have at most ${tolerationsMax} tolerations`);
   return pod;
 }
 
@@ -98,7 +98,8 @@ const saidBy = readOnce(({ metadata: { annotations = {} } }): Said => {
 
 function tolerationsOf(value: Json): Tolerations {
   const list = value ?? [];
-  if (!Array.isArray(list) || !list.every(isToleration)) throw new Error('no list of tolerations');
+  if (!Array.isArray(list) || !list.every(isToleration))
+    throw new Error('expected a list of tolerations');
   if (list.length > tolerationsMax) throw new Error(`more than ${tolerationsMax} tolerations`);
   return list;
 }
