@@ -59,11 +59,12 @@ async function runScript(script: string, directory: string): Promise<void> {
   let output = '';
   for (const stream of [shell.stdout, shell.stderr])
     stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
-  const timer = setTimeout(() => {
+  const timeout = AbortSignal.timeout(pageTimeoutMs - 10_000);
+  timeout.onabort = () => {
     if (shell.pid !== undefined) process.kill(-shell.pid, 'SIGKILL');
-  }, pageTimeoutMs - 10_000);
+  };
   await once(shell, 'close');
-  clearTimeout(timer);
+  timeout.onabort = null;
   if (shell.exitCode !== 0) throw new Error(`the page's commands failed:\n${output.slice(-4000)}`);
 }
 
