@@ -1,6 +1,6 @@
-// Bootstrap: what every cluster has from its first moment: the four namespaces, the two system priority classes,
-// the default RBAC and flow control, the local APIServices. Runs at each start before the
-// server is ready; what is there already stays as it is.
+// Creates the objects that every cluster starts with: the four system namespaces, the two system
+// PriorityClasses, the default RBAC and APF objects, and the local APIServices. Runs at every
+// start, before the server is ready. Existing objects are not changed.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
 import { localApiServices } from '../kinds/apiregistration/local-api-services.js';
@@ -9,10 +9,10 @@ import { defaultFlowControl } from '../kinds/flowcontrol/bootstrap-config.js';
 import { defaultRbac } from './default-rbac.js';
 import { alike, nowMark, seed } from './seed.js';
 
-/** Made with the first cluster of a process. */
+/** The objects common to all clusters. Built once per process. */
 let ofAll: readonly KubeObject[] | undefined;
 
-/** `more`: what controllers would make at once. */
+/** Seeds the cluster. `extraObjects` are those that controllers would otherwise create at once. */
 export async function bootstrap(rest: RestDeps, more: readonly KubeObject[] = []): Promise<void> {
   ofAll ??= objectsOfAll().map(alike);
   const now = formatTime(rest.clock.now());
@@ -20,7 +20,7 @@ export async function bootstrap(rest: RestDeps, more: readonly KubeObject[] = []
   await seed(rest, [...ofAll, ...services, tokenTracking(now), ...more]);
 }
 
-/** Since when Secrets say how long their token was not used: cleaners of old tokens go by it. */
+/** Records when tracking of legacy token use began. The legacy token cleaner reads it. */
 const tokenTracking = (now: string): KubeObject => ({
   kind: 'ConfigMap',
   apiVersion: 'v1',
@@ -44,7 +44,7 @@ const clusterCritical =
 const nodeCritical =
   'Used for system critical pods that must not be moved from their current node.';
 
-/** Also kube-node-lease, which may be deleted: it comes back. */
+/** The system namespaces. kube-node-lease can be deleted, but is then recreated. */
 export const systemNamespaces = ['default', 'kube-node-lease', 'kube-public', 'kube-system'].map(
   (name): KubeObject => ({
     kind: 'Namespace',

@@ -1,5 +1,5 @@
-// The default RBAC objects, from the compact table in manifests/bootstrap/rbac.json (its notation is explained
-// there). Aggregated roles come with their rules filled in.
+// Builds the default RBAC objects from the compact table in manifests/bootstrap/rbac.json, which
+// documents its own notation. Aggregated ClusterRoles have their rules filled in.
 import { readFileSync } from 'node:fs';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { packagePath } from '../paths.js';
@@ -9,7 +9,7 @@ type CompactRule = readonly string[];
 
 interface CompactRole {
   readonly rules?: readonly CompactRule[];
-  /** Gathers the roles that go `into` this name. */
+  /** Aggregates the roles whose `into` is this name. */
   readonly aggregates?: string;
   readonly into?: string;
 }
@@ -24,13 +24,14 @@ interface RbacTable {
 
 const apiGroup = 'rbac.authorization.k8s.io';
 const apiVersion = `${apiGroup}/v1`;
-/** `false`: it stays as somebody has made it. */
+/** If this annotation is `false`, the object is not reconciled with the defaults. */
 export const autoUpdate = 'rbac.authorization.kubernetes.io/autoupdate';
 const aggregateLabel = (to: string): string => `rbac.authorization.k8s.io/aggregate-to-${to}`;
 
 export function defaultRbac(): KubeObject[] {
   const file = packagePath('manifests/bootstrap/rbac.json');
-  const table = JSON.parse(readFileSync(file, 'utf8')) as RbacTable; // as: our own data file
+  // Safe because the file ships with this package.
+  const table = JSON.parse(readFileSync(file, 'utf8')) as RbacTable;
   const objects: KubeObject[] = [];
   for (const [name, role] of Object.entries(table.clusterRoles)) {
     objects.push(clusterRole(table, name, role));
@@ -66,7 +67,10 @@ function clusterRole(table: RbacTable, name: string, role: CompactRole): KubeObj
   return object;
 }
 
-/** Also those of every role that aggregates into it, in the order in which their controller puts them: it has nothing to do then. */
+/**
+ * Returns a role's rules, including aggregated ones. They are in the aggregation controller's
+ * order, so that it has nothing to update.
+ */
 function rulesOf(table: RbacTable, role: CompactRole): readonly CompactRule[] {
   const { aggregates } = role;
   if (aggregates === undefined) return role.rules ?? [];
@@ -96,7 +100,7 @@ function ruleOf(rule: CompactRule): JsonObject {
   };
 }
 
-/** `namespace/name` or `name`. */
+/** Builds metadata from `namespace/name` or `name`. */
 function metadataOf(path: string): KubeObject['metadata'] {
   const slash = path.indexOf('/');
   return {
@@ -123,7 +127,7 @@ function binding(
   };
 }
 
-/** `Group x`, `User x`, `ServiceAccount namespace/x` */
+/** Parses `Group x`, `User x` or `ServiceAccount namespace/x`. */
 function subjectOf(text: string): JsonObject {
   const [kind = '', path = ''] = text.split(' ');
   if (kind !== 'ServiceAccount') return { kind, apiGroup, name: path };

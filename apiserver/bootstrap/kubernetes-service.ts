@@ -1,4 +1,5 @@
-// The Service `kubernetes`: how clients inside the cluster find this server. The leader says where it listens.
+// Maintains the `kubernetes` Service, through which in-cluster clients reach the API server. The
+// leader publishes its own address.
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { formatTime } from '../apimachinery/time.js';
@@ -9,16 +10,19 @@ import { seedMissing } from './seed.js';
 export interface ServerAddress {
   /** The first address of the service range, e.g. 10.0.0.1. */
   readonly serviceIp: string;
-  /** What --service-cluster-ip-range says; undefined: no ServiceCIDR tells. */
+  /** The value of --service-cluster-ip-range. If undefined, no default ServiceCIDR is created. */
   readonly serviceRanges?: readonly string[];
-  /** Where this server listens. */
+  /** The address on which this server listens. */
   readonly ip: string;
   readonly port: number;
 }
 
 const service = 'kubernetes';
 
-/** The Service, if it is not there, and Endpoints and EndpointSlice that always name the current address. */
+/**
+ * Creates the Service if it is missing, and points its Endpoints and EndpointSlice at the current
+ * address.
+ */
 export async function publishAddress(rest: RestDeps, address: ServerAddress): Promise<void> {
   const endpoints = [endpointsOf(address), sliceOf(address)];
   const ranges = address.serviceRanges;
@@ -31,7 +35,10 @@ export async function publishAddress(rest: RestDeps, address: ServerAddress): Pr
   for (const wanted of endpoints) await refresh(rest, wanted);
 }
 
-/** A later start may listen elsewhere. Past the API, which takes no endpoint at a loopback address. */
+/**
+ * Updates an endpoints object, because the address can change between starts. Writes to storage
+ * directly, because API validation rejects loopback endpoints.
+ */
 async function refresh(rest: RestDeps, wanted: KubeObject): Promise<void> {
   const group = wanted.kind === 'Endpoints' ? '' : 'discovery.k8s.io';
   const resource = rest.catalog.findKind(group, 'v1', wanted.kind);

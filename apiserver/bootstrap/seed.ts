@@ -1,5 +1,5 @@
-// Seeding: objects that must exist are created if they do not, many in one transaction. They are written in
-// their final form (defaults and status included), so that a start touches no schema.
+// Creates required objects that do not exist yet, many per transaction. They are written in their
+// final form, with defaults and status, so that startup does not load any schema.
 import { parseApiVersion, type KubeObject } from '../apimachinery/kube-object.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import { formatTime } from '../apimachinery/time.js';
@@ -9,20 +9,23 @@ import { guarded } from '../storage/store-errors.js';
 import { decodeKey, encodeKey } from '../storage/store-keys.js';
 import type { Compare, Op } from '../../store/index.js';
 
-/** Stands for the moment of the start in an object that is alike(). */
+/** A placeholder for the startup time in an object passed to `asSeedTemplate`. */
 export const nowMark = '%now%';
 const uidMark = '%uid%';
 
-/** Texts of such objects; empty: not printed yet. */
+/** The serialized form of each template, or '' until it is first serialized. */
 const texts = new WeakMap<KubeObject, string>();
 
-/** All clusters of a process have this very object, and each fills in its own uid and dates: it is printed once. It has no claims. */
+/**
+ * Marks an object as shared by all clusters in the process. It is serialized once, and each cluster
+ * fills in its own UID and timestamps. It must have no IP or node port allocations.
+ */
 export function alike(object: KubeObject): KubeObject {
   texts.set(object, '');
   return object;
 }
 
-/** Objects a transaction; etcd's default limit is 128 operations. */
+/** The number of objects per transaction. etcd's default limit is 128 operations. */
 const chunkMax = 120;
 
 export async function seed(rest: RestDeps, objects: readonly KubeObject[]): Promise<void> {
@@ -34,7 +37,7 @@ export async function seed(rest: RestDeps, objects: readonly KubeObject[]): Prom
   }
 }
 
-/** As `seed`, for what is nearly always there: then nothing is written to the store's log. */
+/** Like `seed`, but reads first, so that nothing is written to the log if the objects exist. */
 export async function seedMissing(rest: RestDeps, objects: readonly KubeObject[]): Promise<void> {
   const looks = objects.map(async (object) => {
     const key = keyOf(rest, object);
@@ -53,7 +56,10 @@ function keyOf(rest: RestDeps, { apiVersion, kind, metadata }: KubeObject): Uint
   return resource && encodeKey(rest.layout.key(resource, namespace, name));
 }
 
-/** A nested transaction: put if absent, with the object's claims. Undefined: the kind is not served. */
+/**
+ * Returns a nested transaction that creates the object and its allocations if they are absent.
+ * Returns undefined if the kind is not served.
+ */
 function createOp(rest: RestDeps, object: KubeObject, now: string): Op | undefined {
   const { group, version } = parseApiVersion(object.apiVersion);
   const resource = rest.catalog.findKind(group, version, object.kind);

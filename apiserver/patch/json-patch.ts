@@ -1,6 +1,6 @@
-// JSON patch (RFC 6902) with the real server's deviations: `replace` and `copy` of a missing object member work
-// as if it were null, `add` cannot replace the whole document, negative indexes count from the end.
-// The target and the patch stay as they are. Where paths lead: json-pointer.ts.
+// JSON Patch (RFC 6902) with kube-apiserver's deviations: `replace` and `copy` treat a missing
+// property as null, `add` cannot replace the whole document, and negative indexes count from the
+// end. Neither the target nor the patch is mutated.
 import { ApiError, badRequest, entityTooLarge } from '../apimachinery/api-error.js';
 import { cloneJson, equalJson, ownedDepthMax, stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
@@ -10,20 +10,23 @@ import { getMember } from './managed-fields/safe-properties.js';
 import { jsonKind, unfitPatch } from './patch-errors.js';
 
 export const operationsMax = 10_000;
-/** Moving the items of the longest list that an object can have takes 0.1 ms; see also isLong. */
+/**
+ * An operation takes at most about 0.1 ms, to shift the longest possible list. Operations for which
+ * `isExpensive` is true get a step of their own.
+ */
 const operationsPerStep = 100;
-/** All `copy` operations of one patch together: one more request body. */
+/** Limits the total size of all `copy` operations in a patch to that of a request body. */
 export const copiedBytesMax = 3 * 1024 * 1024;
 
 interface Operation {
   readonly op: string;
   readonly path: string | undefined;
   readonly from: string | undefined;
-  /** Absent `value` counts as null. */
+  /** An absent `value` counts as null. */
   readonly value: Json;
 }
 
-/** A `test` that did not hold: the patch does not want to be applied. */
+/** A `test` operation failed, so the patch's own precondition does not hold. */
 class FailedTest extends pointer.PointerError {}
 
 export const isFailedTest = (error: unknown): boolean =>
@@ -34,7 +37,10 @@ interface Run {
   copiedBytes: number;
 }
 
-/** Throws 400 for a malformed patch, 413 for too many operations, 422 when an operation does not apply. */
+/**
+ * Applies a JSON Patch.
+ * @throws 400 for a malformed patch, 413 for too many operations, or 422 if an operation fails.
+ */
 export function* applyJsonPatch(target: Json, patch: Json): Steps<Json> {
   const operations = readOperations(patch);
   if (typeof target !== 'object' || target === null)
@@ -55,18 +61,21 @@ export function* applyJsonPatch(target: Json, patch: Json): Steps<Json> {
   return run.document;
 }
 
-/** How long it may become what a patch makes of so many bytes: each copy may double it. */
+/** Returns an upper bound on the size after a patch. Each `copy` may double `bytes`. */
 export const grownBytes = (patch: Json, bytes: number): number =>
   Array.isArray(patch)
     ? bytes * 2 ** patch.filter((item) => isJsonObject(item) && item['op'] === 'copy').length
     : bytes;
 
-/** A copy, or a value of the patch that is copied or compared, may take half a request body's time. */
+/**
+ * Returns true for an operation that copies or compares a value that may be as large as a request
+ * body.
+ */
 const isLong = ({ op, value }: Operation): boolean =>
   op === 'copy' || (typeof value === 'object' && value !== null);
 
 function readOperations(patch: Json): readonly Operation[] {
-  // Go reads a null into no operations, and one among them into none in particular.
+  // Go decodes a null patch as no operations, and a null operation as an empty one.
   if (patch === null) return [];
   if (!Array.isArray(patch)) throw undecodable(patch, 'value of type []handlers.jsonPatchOp');
   if (patch.length > operationsMax)
@@ -124,8 +133,9 @@ const insert = (run: Run, operation: Operation, value: Json): void => {
 };
 
 /**
- * The limit of a parsed document holds for a patched one too. Looked at once, in the end, as a walk over what each
- * operation moves would cost the product of the two; only a copy has to ask before, as it walks its value anyway.
+ * Enforces the parser's depth limit on the patched document. It runs once at the end, because
+ * checking after each operation would be quadratic. `copy` also checks first, since it traverses
+ * its value anyway.
  */
 function refuseDepth(value: Json): void {
   if (isDeeper(value, ownedDepthMax)) throw new pointer.PointerError('exceeded max depth');
@@ -135,7 +145,7 @@ function isDeeper(value: Json, levels: number): boolean {
   if (typeof value !== 'object' || value === null) return false;
   if (levels === 0) return true;
   if (Array.isArray(value)) return value.some((item) => isDeeper(item, levels - 1));
-  // By its keys: to list the values of a large map takes as long as all the rest.
+  // Iterates by key, because Object.values on a large map would double the time.
   return Object.keys(value).some((key) => isDeeper(value[key] ?? null, levels - 1));
 }
 
@@ -169,7 +179,7 @@ function move(run: Run, operation: Operation): void {
   insert(run, operation, value ?? null);
 }
 
-/** What is copied may be as long as a request's body by now: each walk over it is a step. */
+/** Yields between traversals, because the copied value may be as large as a request body. */
 function* copy(run: Run, operation: Operation): Steps<void> {
   const value = pointer.read(placeAt(run, operation, 'from')) ?? null;
   refuseDepth(value);
@@ -203,7 +213,7 @@ function placeAt(run: Run, operation: Operation, member: 'path' | 'from' = 'path
   return place;
 }
 
-/** In the real server's words: authors of mutating webhooks read them. */
+/** Returns kube-apiserver's message for a missing path. Authors of mutating webhooks see it. */
 function nowhere(op: string, member: 'path' | 'from', path: string): string {
   if (op === 'add' || op === 'remove') return `doc is missing path: "${path}"`;
   if (op === 'test') return `is missing path: ${path}`;

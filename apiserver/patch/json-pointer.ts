@@ -1,25 +1,26 @@
-// JSON pointer (RFC 6901) as the real server's JSON patch library reads it: the text before the first `/` is
-// ignored, array indexes may be negative (counted from the end), a missing member is "nothing", not an error.
+// JSON Pointer (RFC 6901) as kube-apiserver's JSON Patch library interprets it: text before the
+// first `/` is ignored, negative array indexes count from the end, and a missing property is not an
+// error.
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { deleteMember, getMember, setMember } from './managed-fields/safe-properties.js';
 
 export type Container = JsonObject | Json[];
 
-/** The container a pointer's last segment is looked up in. */
+/** A pointer's last segment, and the container in which to look it up. */
 export interface Place {
   readonly container: Container;
   readonly key: string;
 }
 
-/** Thrown for what does not apply; json-patch.ts turns it into the client's error. */
+/** An operation that cannot be applied. `applyJsonPatch` converts it to a 422 error. */
 export class PointerError extends Error {}
 
-/** Undefined when something on the way is missing or no container. */
+/** Resolves a pointer. Returns undefined if an intermediate value is missing or not a container. */
 export function findPlace(document: Container, pointer: string): Place | undefined {
   let from = pointer.indexOf('/') + 1;
   if (from === 0) return undefined;
   let container = document;
-  // Segment by segment: a pointer may have a million of them, and lead nowhere after the first.
+  // Scans one segment at a time, because a pointer with a million segments may fail at the first.
   for (let to = pointer.indexOf('/', from); to >= 0; to = pointer.indexOf('/', from)) {
     const next = readOrNothing(container, unescapeSegment(pointer.slice(from, to)));
     if (typeof next !== 'object' || next === null) return undefined;
@@ -38,7 +39,10 @@ function readOrNothing(container: Container, key: string): Json | undefined {
   return index === undefined ? undefined : container.at(index);
 }
 
-/** Undefined: an object without that member. Throws for an index outside an array. */
+/**
+ * Returns undefined for a missing object property.
+ * @throws PointerError if an array index is out of range.
+ */
 export function read({ container, key }: Place): Json | undefined {
   if (isJsonObject(container)) return getMember(container, key);
   return container[existingIndex(container, key)];

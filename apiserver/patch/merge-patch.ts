@@ -1,17 +1,20 @@
-// JSON merge patch (RFC 7386): null removes, objects merge, everything else replaces. Neither argument is
-// changed; the result shares with both of them.
+// JSON Merge Patch (RFC 7386): null removes a property, objects are merged, and everything else is
+// replaced. Neither argument is mutated; the result shares structure with both.
 import { badRequest } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { membersPerStep, type Steps } from '../apimachinery/incremental.js';
 import { deleteMember, getMember, setMember } from './managed-fields/safe-properties.js';
 
-/** Throws 400 when the patch is neither an object nor an array (what a Kubernetes object could become of it). */
+/**
+ * Applies a merge patch.
+ * @throws 400 if the patch is neither an object nor an array.
+ */
 export function* applyMergePatch(target: Json, patch: Json): Steps<Json> {
   if (typeof patch !== 'object' || patch === null) throw badRequest('Invalid JSON Patch');
   return yield* mergeValue(target, patch);
 }
 
-/** RFC 7386 §2 for any value. `effort`: members that the patch has changed so far. */
+/** Implements RFC 7386 §2 for any value. `progress` counts processed properties, to pace yields. */
 export function* mergeValue(
   target: Json | undefined,
   patch: Json,

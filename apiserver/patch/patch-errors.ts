@@ -1,9 +1,9 @@
-// The three ways a patch fails, with the codes and words of the real server: the patch is malformed (400), it
-// does not fit the object (422, the reason is only logged), or its content makes no sense for the type (500).
+// Patch errors with kube-apiserver's status codes and messages: 400 for a malformed patch, 422 for
+// one that does not apply to the object, and 500 for one that is invalid for the type.
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 
-/** 422 without a kind or name; the real server tells the client no more than this either. */
+/** Returns kube-apiserver's generic 422 error. The reason is logged but not sent to the client. */
 export function unfitPatch(why: string, cause: Error = new Error(why)): ApiError {
   return new ApiError(
     422,
@@ -13,22 +13,22 @@ export function unfitPatch(why: string, cause: Error = new Error(why)): ApiError
   );
 }
 
-/** An error the real server does not classify: code 500, no reason, the bare text. */
+/** Returns a 500 error without a reason, as kube-apiserver does for errors it does not classify. */
 export function unclassified(text: string): ApiError {
   return new ApiError(500, '', text);
 }
 
-/** What Go's decoder says it met where it wanted something else. */
+/** Returns the name that Go's JSON decoder uses for a value's type in errors. */
 export function jsonKind(value: Json): string {
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'boolean') return 'bool';
   return typeof value === 'bigint' ? 'number' : typeof value;
 }
 
-/** What a merge or a strategic merge patch must be. */
+/** Checks that a merge patch or strategic merge patch is an object. */
 export function objectPatch(value: Json, type: 'merge' | 'strategic'): JsonObject {
   if (isJsonObject(value)) return value;
-  // Go reads a null into a map without members.
+  // Go decodes null as an empty map.
   if (value === null && type === 'strategic') return {};
   if (value === null) throw badRequest('Invalid JSON Patch');
   throw badRequest(type === 'merge' ? `error decoding patch: ${notAMap(value)}` : notAMap(value));

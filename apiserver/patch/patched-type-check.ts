@@ -1,5 +1,6 @@
-// Whether an object still has its type's shape after a patch merged by shape rather than by type: the real server
-// finds out when it restores the Go value, and words it so ("cannot restore map from string").
+// Checks that an object still matches its type after a strategic merge patch. kube-apiserver
+// detects mismatches when it converts the result to a Go struct, and the messages match: "cannot
+// restore map from string".
 import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { membersPerStep, type Steps } from '../apimachinery/incremental.js';
@@ -9,8 +10,9 @@ import { goKind, goType, goValue } from './managed-fields/go-format.js';
 import { getMember } from './managed-fields/safe-properties.js';
 
 /**
- * Throws 422 on the field `patch` (the invalid value is the whole patch, as in the real server). What `patched` shares
- * with `target` had its shape before.
+ * Checks the patched object. Values that it shares with `target` are skipped as already valid.
+ * @throws 422 on the field `patch`, with the whole patch as the invalid value, as kube-apiserver
+ * does.
  */
 export function* assertShape(
   patched: JsonObject,
@@ -24,7 +26,7 @@ export function* assertShape(
   throw invalidObject({ group: '', kind: '' }, '', [invalid('patch', shown, mismatch)]);
 }
 
-/** Each method gives the first mismatch. */
+/** Each method returns the first mismatch. */
 class Check {
   #membersCount = 0;
 
@@ -62,7 +64,10 @@ class Check {
   }
 }
 
-/** The others have their own decoding: quantities, times, int-or-string, raw JSON. */
+/**
+ * The leaf kinds checked here. Quantities, times, int-or-string and raw JSON have their own
+ * decoders.
+ */
 const scalars: Readonly<Partial<Record<LeafKind, readonly [name: string, kinds: string]>>> = {
   string: ['string', 'string'],
   int32: ['int32', 'int64'],

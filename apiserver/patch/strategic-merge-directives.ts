@@ -1,5 +1,6 @@
-// What one map of a strategic merge patch asks for, sorted by the members that it is about. `$patch` and `$retainKeys`
-// speak of the map itself, `$setElementOrder/NAME` and `$deleteFromPrimitiveList/NAME` of its list NAME.
+// Parses the directives in one map of a strategic merge patch. `$patch` and `$retainKeys` apply to
+// the map itself; `$setElementOrder/NAME` and `$deleteFromPrimitiveList/NAME` apply to its list
+// NAME.
 import { badRequest } from '../apimachinery/api-error.js';
 import type { Json, JsonObject } from '../apimachinery/kube-object.js';
 import { eachInSteps, type Steps } from '../apimachinery/incremental.js';
@@ -8,13 +9,13 @@ import { deleteMember, getMember } from './managed-fields/safe-properties.js';
 import { unclassified } from './patch-errors.js';
 
 export interface MemberChange {
-  /** What the patch has under the member's own name. */
+  /** The patch's value for the field itself. */
   readonly value?: Json;
   readonly order?: Json;
   readonly removed?: Json;
 }
 
-/** Of the members that begin with `$`: which part of a member's change they are. */
+/** Each list directive's prefix, the FieldPatch property that it sets, and its error message. */
 const listDirectives = [
   ['$setElementOrder', 'order', 'invalid patch format of setElementOrder list'],
   ['$deleteFromPrimitiveList', 'removed', 'invalid patch format of primitive list'],
@@ -23,7 +24,10 @@ const listDirectives = [
 const directiveNamed = (key: string): (typeof listDirectives)[number] | undefined =>
   listDirectives.find(([prefix]) => key.startsWith(prefix));
 
-/** Throws 400 for a directive that names no list. */
+/**
+ * Groups a patch's values and list directives by field name.
+ * @throws 400 for a directive without a field name.
+ */
 export function* memberChanges(patch: JsonObject): Steps<Map<string, MemberChange>> {
   const changes = new Map<string, MemberChange>();
   const add = (name: string, part: MemberChange): void => {
@@ -41,7 +45,7 @@ export function* memberChanges(patch: JsonObject): Steps<Map<string, MemberChang
   return changes;
 }
 
-/** The map that `$patch` makes of it, whatever was there; undefined where the patch has none. */
+/** Returns the map that a `$patch` directive substitutes, or undefined if there is no directive. */
 export function wholeMap(patch: JsonObject): JsonObject | undefined {
   const directive = getMember(patch, '$patch');
   if (directive === undefined) return undefined;
@@ -57,7 +61,10 @@ export const unknownDirective = (patch: JsonObject): Error =>
     `unknown patch type: ${goText(getMember(patch, '$patch'))} in map: ${goValue(patch)}`,
   );
 
-/** A copy of the target with what `$retainKeys` leaves of it. The patch may set nothing else. */
+/**
+ * Returns a copy of the target with only the keys in `$retainKeys`, if present.
+ * @throws 400 if the patch sets any other key.
+ */
 export function* retained(
   target: JsonObject,
   patch: JsonObject,
@@ -78,7 +85,7 @@ export function* retained(
   return result;
 }
 
-/** `%s` in Go, which complains about what is no text. */
+/** Formats a value like Go's `%s`, including its error notation for non-strings. */
 export function goText(value: Json | undefined): string {
   if (typeof value === 'string') return value;
   if (value === undefined || value === null) return '%!s(<nil>)';

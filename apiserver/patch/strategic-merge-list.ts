@@ -1,5 +1,5 @@
-// Lists that a strategic merge patch merges: their items are told apart by one of their members, scalars by themselves.
-// A list is a map from identity to its items here. Most have one; a Service may have a port 53 twice, for UDP and TCP.
+// Merges lists in a strategic merge patch. Objects are identified by their merge key, and scalars
+// by value. A key can have several items: a Service may list port 53 for both UDP and TCP.
 import { badRequest } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 import { eachInSteps, type Steps } from '../apimachinery/incremental.js';
@@ -10,15 +10,18 @@ import { unclassified, unfitPatch } from './patch-errors.js';
 
 export interface ListChange {
   readonly before: readonly Json[];
-  /** As the patch has them, with their `$patch`. */
+  /** The patch's items, including their `$patch` directives. */
   readonly items: readonly Json[];
-  /** As $setElementOrder has it; else the items say in which order they come. */
+  /** The `$setElementOrder` list. Without it, `items` determines the order. */
   readonly order: readonly Json[] | undefined;
-  /** The member that tells items apart; '' for scalars. */
+  /** The merge key, or '' for a list of scalars. */
   readonly key: string;
 }
 
-/** Merges an item with what was there, if anything was, and pauses now and then. `isRepeated`: not for the first time. */
+/**
+ * Merges a patch item into the existing item, if any, yielding periodically. `isRepeated` is true
+ * if the patch has already addressed this key.
+ */
 export type ChangeItem = (
   before: Json | undefined,
   change: Json,
@@ -48,7 +51,8 @@ export function* mergeList(change: ListChange, changeItem: ChangeItem): Steps<re
   }
   const identities = [...list.keys()];
   const [old, added] = [identities.slice(0, oldCount), identities.slice(oldCount)];
-  // As kube-apiserver has it: with $setElementOrder new items take the places that deleted ones left, at the list's end.
+  // As in kube-apiserver, with `$setElementOrder` new items take the slots that deleted items freed
+  // at the end of the list.
   const atEnd = order === undefined ? 0 : places;
   const stood = added.slice(atEnd).concat(old, added.slice(0, atEnd));
   const merged: Json[] = [];
@@ -72,7 +76,7 @@ function* byIdentity(items: readonly Json[], key: string): Steps<Map<Json, Json[
 interface ReadItems {
   readonly deleted: readonly Json[];
   readonly changes: readonly Json[];
-  /** The changes are all that the list shall have. */
+  /** True for `$patch: replace`, where `changes` is the whole new list. */
   readonly isWhole: boolean;
 }
 
@@ -96,8 +100,8 @@ const directiveOf = (item: Json): Json | undefined =>
   isJsonObject(item) ? getMember(item, '$patch') : undefined;
 
 /**
- * Those that are wanted come as wanted. Each of the others stays in front of the first of them that it stood in front of:
- * `a x b`, wanted `b a`, is `x b a`.
+ * Orders the items in `desiredOrder` as it specifies. Every other item stays before the first of
+ * them that it preceded: `a x b` with the order `b a` becomes `x b a`.
  */
 function* arranged(stood: readonly Json[], wanted: ReadonlySet<Json>): Steps<readonly Json[]> {
   const places = new Map<Json, number>();
@@ -120,7 +124,7 @@ function* arranged(stood: readonly Json[], wanted: ReadonlySet<Json>): Steps<rea
   return result.concat(others.slice(taken));
 }
 
-/** Throws unless what the patch has of a list stands in its $setElementOrder, in the same order. */
+/** Throws unless the patch's items appear in `$setElementOrder`, in the same order. */
 export function assertOrdered(items: readonly Json[], order: readonly Json[], key: string): void {
   if (order.length === 0) return;
   let at = 0;
@@ -155,7 +159,7 @@ function identityOf(item: Json, key: string): Json {
   throw unclassified(`map: ${goValue(item)} does not contain declared merge key: ${key}`);
 }
 
-/** Throws unless all items are maps with a key, or scalars of one type. */
+/** Throws unless all items are maps and there is a merge key, or all are scalars of one type. */
 function* assertAlike(before: readonly Json[], items: readonly Json[], key: string): Steps<void> {
   const types = new Set<string>();
   for (const list of [before, items])
@@ -173,5 +177,5 @@ function* assertAlike(before: readonly Json[], items: readonly Json[], key: stri
   if (isJsonObject(first) && key === '') throw unclassified('cannot merge lists without merge key');
 }
 
-/** As Go prints the type of a value; null has none. */
+/** Formats a value's type as Go does, including its output for a nil type. */
 export const typeText = (value: Json): string => (value === null ? goText(value) : goType(value));

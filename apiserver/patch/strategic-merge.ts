@@ -1,5 +1,5 @@
-// Strategic merge patch: a merge patch that knows the type of what it changes. The type says which lists are merged item
-// by item (strategic-merge-list.ts); members of the patch that begin with `$` say what a merge alone cannot (strategic-merge-directives.ts).
+// Strategic merge patch: a merge patch guided by the object's type, which says which lists are
+// merged by key. Keys that start with `$` are directives, for changes that merging cannot express.
 import { entityTooLarge } from '../apimachinery/api-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { eachInSteps, membersPerStep, type Steps } from '../apimachinery/incremental.js';
@@ -8,9 +8,17 @@ import { deleteMember, getMember, setMember } from './managed-fields/safe-proper
 import { unclassified } from './patch-errors.js';
 import { assertShape } from './patched-type-check.js';
 import { assertOrdered, mergeList, typeText, type ChangeItem } from './strategic-merge-list.js';
-import { memberChanges, retained, wholeMap, type MemberChange } from './strategic-merge-directives.js';
+import {
+  memberChanges,
+  retained,
+  wholeMap,
+  type MemberChange,
+} from './strategic-merge-directives.js';
 
-/** Changes neither argument; the result may share with both of them. */
+/**
+ * Applies a strategic merge patch. Mutates neither argument; the result may share structure with
+ * both.
+ */
 export function* applyStrategicMergePatch(
   target: JsonObject,
   patch: JsonObject,
@@ -23,7 +31,9 @@ export function* applyStrategicMergePatch(
   return patched;
 }
 
-/** What one patch has done so far: members that it changed, and those of items that it changed again. */
+/**
+ * Counts the fields that a patch has processed, and those in list items that it patched repeatedly.
+ */
 interface Effort {
   members: number;
   repeated: number;
@@ -58,7 +68,7 @@ function fieldOf({ map }: Type, name: string): PatchedField {
   return map?.fields.get(name) ?? free;
 }
 
-/** Undefined: there shall be no such member. */
+/** Returns a field's patched value, or undefined to delete it. */
 function* mergeMember(
   before: Json | undefined,
   { value, order, removed }: MemberChange,
@@ -93,25 +103,29 @@ function* without(list: readonly Json[], removed: readonly Json[]): Steps<Json[]
   return left;
 }
 
-/** An item costs its size each time that the patch comes back to it. */
+/**
+ * Limits the work on list items that a patch addresses repeatedly. Each repeat costs the item's
+ * size.
+ */
 const repeatedMembersMax = 50_000;
 
 const itemsOf = (type: Type, effort: Effort): ChangeItem =>
   function* (before, change, isRepeated) {
     if (++effort.members % membersPerStep === 0) yield;
-    // A new item is taken as it is: its directives are unknown fields, which the decoder drops and tells of.
+    // A new item is added as is. Its directives are unknown fields, which the decoder drops and
+    // reports.
     if (!isJsonObject(change) || !isJsonObject(before)) return change;
     if (isRepeated) {
       effort.repeated += sizeOf(before, repeatedMembersMax - effort.repeated);
       if (effort.repeated > repeatedMembersMax)
         throw entityTooLarge(
-          `Request entity too large: the patch changes the same items of a list too often: more than ${repeatedMembersMax} members`,
+          `Request entity too large: the patch changes the same items of a list too often: more than ${repeatedMembersMax} fields`,
         );
     }
     return yield* mergeMap(before, change, type, effort);
   };
 
-/** How many members and items are in it; stops counting when there are more than `max`. */
+/** Counts the nested fields and items, stopping above `max`. */
 function sizeOf(value: Json, max: number): number {
   if (typeof value !== 'object' || value === null) return 0;
   let size = 0;
@@ -122,7 +136,7 @@ function sizeOf(value: Json, max: number): number {
   return size;
 }
 
-/** What was not there before has nothing to delete: nulls and all that holds a `$patch` are left out. */
+/** Prepares a value that has no counterpart in the target: drops nulls and maps with `$patch`. */
 function* fresh(value: Json, effort: Effort): Steps<Json | undefined> {
   if (isJsonObject(value))
     return getMember(value, '$patch') === undefined ? yield* freshMap(value, effort) : undefined;
@@ -146,7 +160,7 @@ function* freshMap(map: JsonObject, effort: Effort): Steps<JsonObject> {
   return result;
 }
 
-/** $setElementOrder is for a list; throws unless there is one, or may be one, and the patch keeps to the order. */
+/** Validates `$setElementOrder`: the field must be a list, and the patch must follow the order. */
 function checkOrder(
   { map, goType }: Type,
   name: string,

@@ -1,18 +1,24 @@
-// What applying a value claims: leaves, items and members of open maps, not the structs and lists around them.
+// Computes the fields that a manager owns by applying a value: leaves, list items and map entries,
+// but not the structs and lists that contain them.
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { nowOrLater, takeSteps, type Steps } from '../../apimachinery/incremental.js';
-import { anything, type ListType, type MapType, type Type } from '../../apimachinery/compiled-type.js';
+import {
+  anything,
+  type ListType,
+  type MapType,
+  type Type,
+} from '../../apimachinery/compiled-type.js';
 import { emptySet, startNode, type FieldSet } from './field-set.js';
 import { elementOf } from './owned-fields.js';
 import { asList, asMap, firstShape, groupItems, namesOf } from './typed-value.js';
 
 const leaf: FieldSet = emptySet;
 
-/** The set a manager owns by applying `value`. */
+/** Returns the field set that a manager owns by applying `value`. */
 export const appliedFields = (type: Type, value: Json): FieldSet =>
   claims(type, value, false) ?? emptySet;
 
-/** As appliedFields; the members of long maps and lists take steps of their own. */
+/** Like `appliedFields`, but yields while processing large maps and lists. */
 export function* appliedInSteps(type: Type, value: Json): Steps<FieldSet> {
   const later: Steps<void>[] = [];
   const fields = claims(type, value, false, later) ?? emptySet;
@@ -21,8 +27,9 @@ export function* appliedInSteps(type: Type, value: Json): Steps<FieldSet> {
 }
 
 /**
- * The node of a value, whose own path counts if `isClaimed`; undefined: nothing is claimed in or at it. As soon as
- * something is, the rest of a long map or list is left to `later`, if there is one.
+ * Returns the field set node for a value, or undefined if nothing at or below it is owned.
+ * `ownsSelf` includes the value's own path. Once the node is known to be non-empty, the rest of a
+ * large map or list is pushed onto `deferred`, if that is provided.
  */
 function claims(
   type: Type,

@@ -1,9 +1,13 @@
-// applyConfiguration: server-side apply (KEP-555). Merges the configuration into the live object (merge-values.ts), takes
-// out what the same manager applied before and nobody owns any more (prune-fields.ts), refuses to change what others own
-// unless forced. Who owns what afterwards: ownership.ts; other writes: update.ts.
+// Server-side apply (KEP-555). Merges the applied configuration into the live object, prunes fields
+// that the manager no longer applies and no other manager owns, and reports a conflict for changes
+// to fields that others own, unless forced.
 import { badRequest } from '../../apimachinery/api-error.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
-import { parseApiVersion, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import {
+  parseApiVersion,
+  type JsonObject,
+  type KubeObject,
+} from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
 import { unclassified } from '../patch-errors.js';
@@ -41,18 +45,19 @@ export { keepTimesWhenUnchanged, recordUpdate, type UpdateInput } from './update
 
 export interface ApplyInput extends WriteInput {
   readonly applied: KubeObject;
-  /** Takes contested fields over instead of failing. */
+  /** Takes ownership of conflicting fields instead of failing. */
   readonly force: boolean;
 }
 
 /**
- * The object to store (a new one, managedFields included; not yet defaulted or validated). Equal to `live` when
- * the configuration changes nothing. Throws 409 with a cause a field, 400 when the configuration carries
- * managedFields, 500 when it does not fit the schema.
+ * Returns a new object to store, including managedFields, before defaulting and validation. It
+ * equals `live` if the configuration changes nothing.
+ * @throws 409 with one cause per conflicting field, 400 if the configuration contains
+ * managedFields, or 500 if it does not match the schema.
  */
 export function* applyConfiguration(input: ApplyInput): Steps<KubeObject> {
   const { applied, type } = input;
-  // As sent: null is as good as absent.
+  // The body is not decoded yet, so null counts as absent.
   const sent = getMember(applied.metadata, 'managedFields');
   if (sent !== undefined && sent !== null) throw badRequest('metadata.managedFields must be nil');
   const errors = typeErrors(type, applied);
@@ -63,7 +68,7 @@ export function* applyConfiguration(input: ApplyInput): Steps<KubeObject> {
   return result;
 }
 
-/** Of a name, which is as it was sent. */
+/** Converts a name that has not been validated yet, and may not be a string. */
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 function illTyped(applied: KubeObject, errors: readonly string[]): Error {
@@ -120,7 +125,8 @@ class Application {
     const ownsTheSame =
       last?.apiVersion === this.#writer.apiVersion && equalSets(last.fields, owned);
     yield;
-    // Its time is that of its last change to the object: who only says the same as others has none.
+    // A manager's timestamp advances only when its apply changes the object. One that only shares
+    // fields with others has no timestamp.
     const time = equalJson(this.#live, result) ? last?.time : now;
     this.#managers.set(
       writerId,
@@ -130,7 +136,10 @@ class Application {
     return yield* this.#finish(result);
   }
 
-  /** An object nobody tracked until now belongs to "before-first-apply". */
+  /**
+   * Loads the managers. The fields of an object without managedFields are assigned to
+   * "before-first-apply".
+   */
   *#readManagers(): Steps<void> {
     const { live, applied, now } = this.#input;
     const managers = storedManagers(live?.metadata.managedFields);
@@ -153,7 +162,9 @@ class Application {
     if (!isEmpty(before.fields)) managers.set(managerId(before), before);
   }
 
-  /** Without what the writer's last apply had, this one does not, and nobody else owns. */
+  /**
+   * Removes the fields that the manager applied last time, omits now, and no other manager owns.
+   */
   *#withoutDropped(
     merged: JsonObject,
     fields: FieldSet,
@@ -185,7 +196,7 @@ class Application {
       ...object,
       apiVersion: applied.apiVersion,
       kind: applied.kind,
-      // The type has checked that metadata is a map.
+      // Type validation has already checked that metadata is a map.
       metadata: asMap(object['metadata']) ?? {},
     };
     setManagedFields(whole, yield* writeInSteps(this.#managers));

@@ -1,5 +1,5 @@
-// compareValues: which fields two versions of a value do not have in common. Both are walked over together, once; what
-// is equal leaves no trace. A field is in the sets by its path, whatever else is in it (the table is in the tests).
+// Compares two versions of a value in a single traversal, and returns the sets of added, modified
+// and removed fields. The tests contain a table of all cases.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import {
@@ -9,7 +9,12 @@ import {
   stepsNowOrLater,
   type Steps,
 } from '../../apimachinery/incremental.js';
-import { anything, type ListType, type MapType, type Type } from '../../apimachinery/compiled-type.js';
+import {
+  anything,
+  type ListType,
+  type MapType,
+  type Type,
+} from '../../apimachinery/compiled-type.js';
 import { emptySet, type FieldSet, type GrowingSet } from './field-set.js';
 import { getMember } from './safe-properties.js';
 import { allFields, elementOf, LongValues } from './owned-fields.js';
@@ -18,7 +23,7 @@ import { asList, asMap, firstShape, groupInSteps, namesOf } from './typed-value.
 
 export interface Comparison {
   readonly added: FieldSet;
-  /** What is there before and after, with another value of its own. */
+  /** The fields that exist in both versions and whose own value changed. */
   readonly modified: FieldSet;
   readonly removed: FieldSet;
 }
@@ -26,14 +31,14 @@ export interface Comparison {
 export const compareValues = (type: Type, before: Json, after: Json): Comparison =>
   atOnce(compareInSteps(type, before, after));
 
-/** As compareValues; what is large takes more than one step. */
+/** Like `compareValues`, but yields while processing large values. */
 export function* compareInSteps(type: Type, before: Json, after: Json): Steps<Comparison> {
   const root = new Place();
   yield* new Walk({ place: root, type, before, after }).run();
   return root.comparison;
 }
 
-/** As if the two were a member with this path element. */
+/** Compares two values as if they were a field with the given path element. */
 export function compareMember(element: string, type: Type, before: Json, after: Json): Comparison {
   const root = new Place();
   atOnce(new Walk({ place: new Place(root, element), type, before, after }).run());
@@ -41,14 +46,15 @@ export function compareMember(element: string, type: Type, before: Json, after: 
 }
 
 /**
- * Somewhere in both versions. Its nodes in the sets are made, with those above them, when something in it turns out to
- * differ: whoever comes back later to a long map finds them in one step, however deep it lies.
+ * A position in both versions. Its nodes in the result sets, and their ancestors, are created on
+ * the first difference. Deferred work on a large map then reaches them in constant time at any
+ * depth.
  */
 class Place {
   readonly #above: Place | undefined;
   readonly #element: string;
   readonly #nodes: { -readonly [Kind in keyof Comparison]?: GrowingSet } = {};
-  /** How many lists it lies in. */
+  /** The number of enclosing lists. */
   readonly listsAbove: number;
 
   constructor(above?: Place, element = '') {
@@ -57,7 +63,7 @@ class Place {
     this.listsAbove = above === undefined ? 0 : above.listsAbove + (isField(element) ? 0 : 1);
   }
 
-  /** Of the root. */
+  /** The result. Only valid on the root. */
   get comparison(): Comparison {
     const { added = emptySet, modified = emptySet, removed = emptySet } = this.#nodes;
     return { added, modified, removed };
@@ -67,7 +73,7 @@ class Place {
     this.#node(kind)[element] = node;
   }
 
-  /** The value here is another one itself. A root has no path that could say so. */
+  /** Marks this position as modified. Does nothing on the root, which has no path. */
   modify(): void {
     this.#above?.put('modified', this.#element);
   }
@@ -83,8 +89,9 @@ class Place {
 }
 
 /**
- * To tell a list's items apart costs more than to find them equal, as most are. But each list looks at all that is in
- * it, so the ones deeper down are not looked at first.
+ * Lists up to this nesting depth get a deep equality check first, which is cheaper than matching
+ * items by key and usually succeeds. Deeper lists skip it, because every level would scan the same
+ * content again.
  */
 const listsLookedAtFirst = 4;
 
@@ -95,13 +102,16 @@ interface Pair {
   readonly after: Json;
 }
 
-/** In no order, so it needs no more stack for a value that is deep, and leaves long maps and lists for the end. */
+/**
+ * An unordered, iterative traversal. It uses constant stack for deep values, and defers large maps
+ * and lists to the end.
+ */
 class Walk {
   readonly #pairs: Pair[];
   readonly #long: Steps<void>[] = [];
-  /** What is new or gone as a whole. */
+  /** Deferred work for large values that were added or removed entirely. */
   readonly #wholes = new LongValues();
-  /** Since the last step. */
+  /** The number of fields visited since the last yield. */
   #membersCount = 0;
 
   constructor(pair: Pair) {
@@ -128,7 +138,7 @@ class Walk {
     const shape = firstShape(type, before);
     const isReshaped = shape !== firstShape(type, after);
     if (isReshaped) place.modify();
-    // The members of a map that became something else, or was something else, are gone or new.
+    // If a map changes to or from another kind of value, its entries count as removed or added.
     if (map?.isAtomic === false && (shape === 'map' || isReshaped))
       this.#map(place, map, before, after);
     else if (list !== undefined && list.kind !== 'atomic' && shape === 'list')
@@ -201,7 +211,10 @@ class Walk {
     }
   }
 
-  /** There should be one of each. Those that share a key are one field, whatever is in them. */
+  /**
+   * Compares the items with one key, normally one on each side. Items with a duplicate key are
+   * treated as a single atomic field.
+   */
   #item(place: Place, type: Type, element: string, before: Json[], after: Json[]): void {
     const [old, current] = [before[0], after[0]];
     if (before.length === 1 && after.length === 1 && old !== undefined && current !== undefined)

@@ -1,19 +1,24 @@
-// Conflicts of a server-side apply: fields it would change that other managers own, and the 409 that names them.
-// Wording and order are those of apimachinery's managedfields package; kubectl prints them as they are.
-import { ApiError, errorCharactersMax, quote, type StatusCause } from '../../apimachinery/api-error.js';
+// Builds the 409 Conflict error of a server-side apply. The wording and order match apimachinery's
+// managedfields package, because kubectl prints the message verbatim.
+import {
+  ApiError,
+  errorCharactersMax,
+  quote,
+  type StatusCause,
+} from '../../apimachinery/api-error.js';
 import { compareText } from '../../apimachinery/utf8-compare.js';
 import { violationsMax } from '../../apimachinery/validation/field-error.js';
 import { difference, isEmpty, pathsOf, sizeOf, type FieldSet } from './field-set.js';
 import type { Manager } from './managers.js';
 import { displayPath } from './path-element.js';
 
-/** Fields that others own and an apply would change. */
+/** The fields that an apply would change, keyed by the ID of the other manager that owns them. */
 export type Conflicts = ReadonlyMap<
   string,
   { readonly manager: Manager; readonly fields: FieldSet }
 >;
 
-/** Without the fields that may be taken over anyway. */
+/** Returns the conflicts without the fields in `allowed`. */
 export function conflictsOutside(conflicts: Conflicts, allowed: FieldSet): Conflicts {
   const left = new Map<string, { manager: Manager; fields: FieldSet }>();
   for (const [id, { manager, fields }] of conflicts) {
@@ -23,7 +28,10 @@ export function conflictsOutside(conflicts: Conflicts, allowed: FieldSet): Confl
   return left;
 }
 
-/** One cause a field, grouped by manager. All are counted, but no more listed than of other violations. */
+/**
+ * Builds the error, with one cause per field, grouped by manager. All conflicts are counted, but
+ * the list has the same size limits as validation errors.
+ */
 export function conflictError(conflicts: Conflicts): ApiError {
   const causes: StatusCause[] = [];
   const lines: string[] = [];
@@ -50,7 +58,10 @@ export function conflictError(conflicts: Conflicts): ApiError {
   return new ApiError(409, 'Conflict', message, { details: { causes } });
 }
 
-/** `"kubectl-client-side-apply" using apps/v1`; the version only of updates. */
+/**
+ * Formats a manager, such as `"kubectl-client-side-apply" using apps/v1`. Only Update managers show
+ * their API version.
+ */
 function describe({ name, operation, apiVersion, subresource }: Manager): string {
   const subject =
     subresource === '' ? quote(name) : `${quote(name)} with subresource ${quote(subresource)}`;

@@ -1,5 +1,6 @@
-// fieldsOfNew: the fields that the creator of an object owns. Those of the last few shapes of each type are remembered:
-// most objects have the shape of one before. What is remembered depends on nothing but type and shape.
+// Returns the fields that an object's creator owns, with a small cache per type. Most new objects
+// have the same fingerprint as a recent one, and the field set depends only on the type, the
+// fingerprint and the field filters.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { shareJson } from '../../apimachinery/json/interned.js';
 import type { Steps } from '../../apimachinery/incremental.js';

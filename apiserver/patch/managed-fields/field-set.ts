@@ -1,15 +1,19 @@
-// FieldSet: a set of field paths, kept in the very form FieldsV1 has on the wire, so that entries nobody touches
-// cost nothing. A node without members is itself in the set; one with members is when it has ".":
+// A set of field paths, stored in the FieldsV1 wire format so that untouched managedFields entries
+// need no conversion. A node without children is in the set; a node with children is in it only if
+// it has a "." key:
+//
 //   {"f:metadata":{"f:labels":{".":{},"f:app":{}}}} = {.metadata.labels, .metadata.labels.app}
-// Invariant: every node leads to a path in the set; elements are canonical (path-element.ts). All operations leave
-// their arguments alone and share what they can: each write compares its fields with those of every manager.
+//
+// Invariants: every node leads to a path in the set, and path elements are canonical. Operations
+// never mutate their arguments and share unchanged nodes, because every write compares its fields
+// with those of every manager.
 import { displayPath, fieldElement, sortElements } from './path-element.js';
 
 export interface FieldSet {
   readonly [element: string]: FieldSet;
 }
 
-/** A set under construction. Nodes it shares with finished sets are never grown further. */
+/** A set under construction. Nodes that it shares with finished sets must not be mutated. */
 export interface GrowingSet {
   [element: string]: GrowingSet;
 }
@@ -20,11 +24,11 @@ const self = '.';
 const leaf: FieldSet = Object.freeze({});
 export const emptySet: FieldSet = leaf;
 
-/** Nodes with so many members are remembered, as the question costs a step for each member. */
+/** Nodes with more children than this are cached as non-empty, because listing keys is O(n). */
 const crowd = 100;
 const crowded = new WeakSet<FieldSet>();
 
-/** Of a finished set. */
+/** Returns true if the set is empty. The set must no longer be under construction. */
 export function isEmpty(set: FieldSet): boolean {
   if (set === leaf) return true;
   if (crowded.has(set)) return false;
@@ -33,7 +37,7 @@ export function isEmpty(set: FieldSet): boolean {
   return length === 0;
 }
 
-/** Whether the path to this node (not a root) is in the set. */
+/** Returns true if the path to this non-root node is in the set. */
 export const isMember = (node: FieldSet | undefined): boolean =>
   node !== undefined && (self in node || isEmpty(node));
 
@@ -41,7 +45,7 @@ export function has(set: FieldSet, path: Path): boolean {
   return isMember(nodeAt(set, path));
 }
 
-/** What the set says below one element, as a set of its own. */
+/** Returns the subset under one path element. */
 export function below(set: FieldSet, element: string): FieldSet {
   return set[element] ?? emptySet;
 }
@@ -59,7 +63,7 @@ function nodeAt(set: FieldSet, path: Path): FieldSet | undefined {
   return node;
 }
 
-/** Adds a path; `set` is the caller's own. */
+/** Adds a path, mutating `set`. */
 export function insertPath(set: GrowingSet, path: Path): void {
   const last = path.at(-1);
   if (last === undefined) return;
@@ -76,19 +80,19 @@ export function insertPath(set: GrowingSet, path: Path): void {
   else if (node !== leaf) node[self] = leaf;
 }
 
-/** How the nodes that two sets have at one path become one. */
+/** Defines a set operation by how it combines the nodes of two sets at the same path. */
 interface Rule {
-  /** Whether the path itself stays in the set, if `a` has it, beside this node of `b`. */
+  /** Returns true if the node's own path stays in the result, given `b`'s node at that path. */
   readonly stays: (b: FieldSet) => boolean;
-  /** Undefined: nothing is left. */
+  /** Combines two child nodes. Returns undefined if the result is empty. */
   readonly combine: (a: FieldSet, b: FieldSet) => FieldSet | undefined;
-  /** Whether elements that only `a` has are kept. */
+  /** Whether elements that are only in `a` are kept. */
   readonly keepsOthers: boolean;
 }
 
 /**
- * Asks for the names of `a` once: of a node with tens of thousands of members nothing costs more. `a` itself when all of
- * it is left, undefined when nothing is.
+ * Combines two nodes. Returns `a` itself if it is unchanged, and undefined if the result is empty.
+ * Lists the keys of `a` only once, because that dominates the cost for very large nodes.
  */
 function combineNodes(a: FieldSet, b: FieldSet, rule: Rule): FieldSet | undefined {
   const elements = Object.keys(a);
@@ -108,10 +112,13 @@ function combineNodes(a: FieldSet, b: FieldSet, rule: Rule): FieldSet | undefine
   return isWhole ? a : (result ?? (inSet ? leaf : undefined));
 }
 
-/** A node to grow; `inSet`: its own path counts too, if it gets members at all. */
+/** Creates a mutable node. If `inSet` is true, its own path is in the set too. */
 export const startNode = (inSet: boolean): GrowingSet => (inSet ? { [self]: leaf } : {});
 
-/** A copy to grow. Spreading a node with tens of thousands of members takes five times as long. */
+/**
+ * Returns a mutable shallow copy. Object spread is five times slower for nodes with tens of
+ * thousands of children.
+ */
 export function copyNode(node: FieldSet, inSet = self in node): GrowingSet {
   const copy = startNode(inSet);
   for (const element of Object.keys(node)) copy[element] = below(node, element);
@@ -137,7 +144,9 @@ function unionNode(a: FieldSet, b: FieldSet): FieldSet {
 const joined = (a: FieldSet, b: FieldSet | undefined): FieldSet =>
   b === undefined ? a : unionNode(a, b);
 
-/** Of any number of sets: one after the other, the last would be joined with all before it. */
+/**
+ * Returns the union of many sets. Merges pairwise, because a sequential fold would be quadratic.
+ */
 export function unionOf(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 1) return sets[0] ?? emptySet;
   const half = sets.length >> 1;
@@ -159,7 +168,7 @@ const subtracting: Rule = {
   keepsOthers: true,
 };
 
-/** Paths of `a` that are not in `b`; a path above or below one of `b` stays. */
+/** Returns the paths of `a` that are not in `b`. Ancestors and descendants of `b`'s paths stay. */
 export const difference = (a: FieldSet, b: FieldSet): FieldSet =>
   isEmpty(b) ? a : (combineNodes(a, b, subtracting) ?? emptySet);
 
@@ -169,7 +178,7 @@ const cutting: Rule = {
   keepsOthers: true,
 };
 
-/** As difference, but a path in `b` takes everything below it along. */
+/** Like `difference`, but also removes all descendants of the paths in `b`. */
 export const recursiveDifference = (a: FieldSet, b: FieldSet): FieldSet =>
   isEmpty(b) ? a : (combineNodes(a, b, cutting) ?? emptySet);
 
@@ -179,7 +188,7 @@ const restricting: Rule = {
   keepsOthers: false,
 };
 
-/** Only what is at, above or below the paths of `pattern`. */
+/** Keeps only the paths of `pattern`, their ancestors and their descendants. */
 export const restrict = (set: FieldSet, pattern: FieldSet): FieldSet =>
   combineNodes(set, pattern, restricting) ?? emptySet;
 
@@ -193,14 +202,14 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
   });
 }
 
-/** How many paths are in the set. */
+/** Returns the number of paths in the set. */
 export const sizeOf = (set: FieldSet): number =>
   childElements(set).reduce(
     (sum, element) => sum + Number(isMember(set[element])) + sizeOf(below(set, element)),
     0,
   );
 
-/** Every path in the set, a level's own before what is deeper, in canonical order. */
+/** Yields every path in canonical order, with each level's own paths before deeper ones. */
 export function* pathsOf(set: FieldSet, prefix: Path = []): Generator<Path> {
   const elements = sortElements(childElements(set));
   for (const element of elements) if (isMember(set[element])) yield [...prefix, element];
@@ -210,10 +219,10 @@ export function* pathsOf(set: FieldSet, prefix: Path = []): Generator<Path> {
   }
 }
 
-/** One path a line, for tests and logs. */
+/** Formats the set with one path per line, for tests and logs. */
 export const describeSet = (set: FieldSet): string => [...pathsOf(set)].map(displayPath).join('\n');
 
-/** `spec.replicas` style paths of plain members. */
+/** Builds a set from dotted field paths such as `spec.replicas`. */
 export function setOfFields(dottedPaths: readonly string[]): FieldSet {
   const set: GrowingSet = {};
   for (const path of dottedPaths) insertPath(set, path.split('.').map(fieldElement));

@@ -1,5 +1,5 @@
-// Field sets as managedFields has them (FieldsV1): written with their elements in the real server's order, read from
-// what a client may have made of them.
+// Encodes field sets as FieldsV1 in kube-apiserver's element order, and decodes FieldsV1 sent by
+// clients.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
 import {
@@ -12,17 +12,17 @@ import {
 } from './field-set.js';
 import { canonicalElement, sortElements, sortManyElements } from './path-element.js';
 
-/** Deeper sets than any object can be are refused (readFieldSet). */
+/** `parseFieldsV1` rejects sets that are nested deeper than any valid object. */
 const depthMax = 1000;
 
-/** Most nodes are leaves: they are all this one. */
+/** All leaves share this object, because most nodes are leaves. */
 const wireLeaf: JsonObject = Object.freeze({});
 
 const elementsPerStep = 1_000;
 
 /**
- * The wire form with its elements in the order the real server writes. With `later`, large nodes are left empty and what
- * fills them is put there: only then is the result to be used.
+ * Encodes a set in kube-apiserver's element order. If `deferred` is provided, large nodes are left
+ * empty and the work to fill them is pushed onto it. The result is incomplete until that has run.
  */
 export function toFieldsV1(set: FieldSet, later?: Steps<void>[]): JsonObject {
   const result: JsonObject = {};
@@ -51,7 +51,10 @@ function wireNode(set: FieldSet, element: string, later: Steps<void>[] | undefin
   return isEmpty(node) ? wireLeaf : toFieldsV1(node, later);
 }
 
-/** Reads what a client may have written. Throws on malformed elements or anything but nested objects. */
+/**
+ * Decodes FieldsV1 sent by a client.
+ * @throws if an element is malformed or a value is not an object.
+ */
 export const readFieldSet = (fields: Json | undefined): FieldSet =>
   fields === undefined || fields === null ? emptySet : readNode(fields, false, depthMax);
 

@@ -1,12 +1,12 @@
-// How Go prints values inside the messages this folder must word as the real server does: `%v` of a decoded
-// JSON value, and the names of Go's kinds. Everything here ends up in text for people, never in data.
+// Formats JSON values and type names as Go does, for error messages and other strings that must
+// match kube-apiserver's.
 import { compareText } from '../../apimachinery/utf8-compare.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 
-/** Messages quote whole patches; a client that sends a megabyte does not get it back. */
+/** Messages can quote a whole patch, so formatted values are truncated to this length. */
 const textCharsMax = 10_000;
 
-/** `%v`: `map[metadata:map[labels:invalid]]`, keys sorted. */
+/** Formats a value like Go's `%v`, with sorted keys: `map[metadata:map[labels:invalid]]`. */
 export function goValue(value: Json | undefined): string {
   const text = print(value);
   return text.length <= textCharsMax ? text : `${text.slice(0, textCharsMax)}...`;
@@ -21,7 +21,7 @@ function print(value: Json | undefined): string {
 
 const printEntry = ([key, value]: readonly [string, Json]): string => `${key}:${print(value)}`;
 
-/** The members that are there, in byte order of their keys (what Go's maps print and marshal in). */
+/** Returns the defined entries in byte order of their keys, as Go prints and marshals maps. */
 export function sortedEntries(object: JsonObject): (readonly [string, Json])[] {
   const entries: (readonly [string, Json])[] = [];
   for (const key of Object.keys(object).sort(compareText)) {
@@ -31,7 +31,7 @@ export function sortedEntries(object: JsonObject): (readonly [string, Json])[] {
   return entries;
 }
 
-/** A value's Go kind as reflect prints it; JSON null has none. */
+/** Returns a value's reflect.Kind name, or 'nil' for JSON null. */
 export function goKind(value: Json): string {
   if (value === null) return 'nil';
   if (Array.isArray(value)) return 'slice';
@@ -47,7 +47,7 @@ export function goKind(value: Json): string {
   }
 }
 
-/** As goKind, but a map and a slice by their Go type. */
+/** Like `goKind`, but returns the full Go type for a map or slice. */
 export function goType(value: Json): string {
   const kind = goKind(value);
   if (kind === 'map') return 'map[string]interface {}';
@@ -56,7 +56,7 @@ export function goType(value: Json): string {
 
 const isWhole = (value: Json): boolean => typeof value === 'bigint' || Number.isInteger(value);
 
-/** JSON as Go's encoder writes it: keys sorted, `<`, `>`, `&` escaped. */
+/** Encodes JSON as Go does, with sorted keys and with `<`, `>` and `&` escaped. */
 export function goJson(value: Json): string {
   if (typeof value === 'bigint') return value.toString();
   if (typeof value === 'string') return goJsonString(value);
@@ -74,7 +74,7 @@ function goJsonString(text: string): string {
   return htmlCharacter.test(quoted) ? quoted.replaceAll(htmlCharacters, escapeCharacter) : quoted;
 }
 
-/** Most keys and names: nothing to escape. */
+/** Matches strings that need no escaping, which includes most keys and names. */
 const plainText = /^[\w ./:-]*$/;
 const htmlCharacter = /[<>&\u2028\u2029]/;
 const htmlCharacters = /[<>&\u2028\u2029]/g;

@@ -1,5 +1,6 @@
-// The bridge from kubectl's client-side apply, which keeps its last configuration in an annotation: a first
-// server-side apply by "kubectl" may take over the fields the annotation lists, and keeps the annotation in step.
+// Supports upgrading from kubectl's client-side apply, which stores its last configuration in an
+// annotation. A server-side apply by "kubectl" may take over the fields in that annotation without
+// conflicts, and keeps the annotation up to date.
 import { cloneJson, parseJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
@@ -10,11 +11,11 @@ import { goJson } from './go-format.js';
 import { typeErrors } from './type-errors.js';
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
-/** The manager's name kubectl uses with --server-side; others opt out of the bridge. */
+/** The field manager of `kubectl apply --server-side`. Other managers get no special handling. */
 export const bridgedManager = 'kubectl';
 const annotationBytesMax = 256 * 1024;
 
-/** Those that applying the annotation's configuration would own, as far as they still have its values. */
+/** Returns the fields of the last-applied configuration whose live values still match it. */
 export function fieldsOfLastApplied(type: Type, live: KubeObject): FieldSet {
   const configuration = readAnnotation(live);
   if (configuration?.['apiVersion'] !== live.apiVersion) return emptySet;
@@ -34,7 +35,10 @@ function readAnnotation(live: KubeObject): JsonObject | undefined {
   }
 }
 
-/** Rewrites the annotation of `object` (the caller's own), if it has one; drops it when it would be too large. */
+/**
+ * Updates the annotation in place, if `object` has one. Removes it if the annotations would exceed
+ * their size limit.
+ */
 export function refreshLastApplied(object: KubeObject, applied: KubeObject): void {
   const annotations = object.metadata.annotations;
   if (annotations === undefined || (annotations[lastAppliedAnnotation] ?? '') === '') return;
@@ -45,6 +49,5 @@ export function refreshLastApplied(object: KubeObject, applied: KubeObject): voi
     (sum, [key, value]) => sum + Buffer.byteLength(key) + Buffer.byteLength(value),
     0,
   );
-  // Object.keys of a record of strings; a plain key.
   if (bytes > annotationBytesMax) Reflect.deleteProperty(annotations, lastAppliedAnnotation);
 }

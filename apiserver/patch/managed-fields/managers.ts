@@ -1,6 +1,6 @@
-// Managers: who owns which fields of one object, read from and written to metadata.managedFields. A manager is
-// told apart by name, operation, subresource and, for updates, API version. Entries nobody changes are written
-// back as they were read: clients that compare objects see no change where there is none.
+// Decodes and encodes `metadata.managedFields`. A manager is identified by its name, operation,
+// subresource and, for updates, API version. Unchanged entries are written back as they were read,
+// so that clients see no spurious differences.
 import { quote } from '../../apimachinery/api-error.js';
 import { compareText } from '../../apimachinery/utf8-compare.js';
 import { equalJson } from '../../apimachinery/json/json.js';
@@ -19,20 +19,20 @@ export interface Manager {
   readonly operation: 'Apply' | 'Update';
   readonly apiVersion: string;
   readonly subresource: string;
-  /** RFC 3339, seconds; undefined in entries of unknown age. */
+  /** An RFC 3339 time with second precision, or undefined if the entry has none. */
   readonly time: string | undefined;
   readonly fields: FieldSet;
-  /** What it was read from, as long as the fields are the same. */
+  /** The entry that this was decoded from. Cleared when the fields change. */
   readonly entry?: ManagedFieldsEntry | undefined;
 }
 
 export type Managers = Map<string, Manager>;
 
-/** More entries than this from updates are folded into one called ancient-changes. */
+/** Above this many Update managers, the oldest are merged into one named ancient-changes. */
 export const updateManagersMax = 10;
 const ancientName = 'ancient-changes';
 
-/** The text of the real server's identifier: conflicts are listed in its order. */
+/** Returns the same identifier string as kube-apiserver, because conflicts are sorted by it. */
 export function managerId(manager: Omit<Manager, 'time' | 'fields' | 'entry'>): string {
   const { name, operation, apiVersion, subresource } = manager;
   const members = [`"operation":"${operation}"`];
@@ -42,7 +42,10 @@ export function managerId(manager: Omit<Manager, 'time' | 'fields' | 'entry'>): 
   return `{${members.join(',')}}`;
 }
 
-/** From a client: throws when an entry is malformed. */
+/**
+ * Decodes entries sent by a client.
+ * @throws if an entry is malformed.
+ */
 export function readManagers(entries: readonly ManagedFieldsEntry[] | undefined): Managers {
   const managers: Managers = new Map();
   for (const entry of entries ?? []) {
@@ -51,24 +54,25 @@ export function readManagers(entries: readonly ManagedFieldsEntry[] | undefined)
       throw new Error('operation must be `Apply` or `Update`');
     if (typeof apiVersion !== 'string' || apiVersion === '')
       throw new Error('apiVersion must not be empty');
-    // What a client sent may be any text.
+    // Widened to string, because a client can send any value.
     const fieldsType: string = entry.fieldsType ?? '';
     if (fieldsType !== 'FieldsV1') throw new Error(`invalid fieldsType ${quote(fieldsType)}`);
     const fields = readFieldSet(entry.fieldsV1);
-    // What is stored is believed: an entry with more than was understood, or in another spelling, is written anew.
+    // Stored entries are trusted later, so one with unknown or non-canonical elements is
+    // re-encoded.
     const kept = equalJson(entry.fieldsV1, fields) ? entry : undefined;
     add(managers, { ...described(entry), operation, apiVersion, fields, entry: kept });
   }
   return managers;
 }
 
-/** From a stored object: its entries were checked and made canonical when they were written. */
+/** Decodes the entries of a stored object, which were validated and canonicalized on write. */
 export function storedManagers(entries: readonly ManagedFieldsEntry[] | undefined): Managers {
   const managers: Managers = new Map();
   for (const entry of entries ?? []) {
     const { operation, apiVersion, fieldsV1 } = entry;
     if (operation === undefined || apiVersion === undefined || !isJsonObject(fieldsV1)) continue;
-    // fieldsV1 is nothing but nested objects.
+    // Safe because a stored fieldsV1 consists only of nested objects.
     add(managers, { ...described(entry), operation, apiVersion, fields: fieldsV1 as FieldSet });
   }
   return managers;
@@ -91,12 +95,12 @@ const add = (managers: Managers, manager: Manager): void => {
 
 const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
-/** The same manager with other fields. */
+/** Returns the manager with a different field set. */
 export function withFields(manager: Manager, fields: FieldSet): Manager {
   return fields === manager.fields ? manager : { ...manager, fields, entry: undefined };
 }
 
-/** As writeManagers; large sets of fields take steps of their own. */
+/** Like `encodeManagers`, but yields while encoding large field sets. */
 export function* writeInSteps(managers: Managers): Steps<ManagedFieldsEntry[] | undefined> {
   const later: Steps<void>[] = [];
   const entries = writeManagers(managers, later);
@@ -104,7 +108,10 @@ export function* writeInSteps(managers: Managers): Steps<ManagedFieldsEntry[] | 
   return entries;
 }
 
-/** Entries in the real server's order; undefined when there is nothing to tell. `later`: see toFieldsV1. */
+/**
+ * Encodes the managers in kube-apiserver's order. Returns undefined if none owns any fields. See
+ * `toFieldsV1` for `deferred`.
+ */
 export function writeManagers(
   managers: Managers,
   later?: Steps<void>[],
@@ -127,7 +134,7 @@ function writeManager(manager: Manager, later: Steps<void>[] | undefined): Manag
   return entryOf(manager, toFieldsV1(fields, later));
 }
 
-/** `fieldsV1`: the manager's fields in the wire's order. */
+/** Builds a managedFields entry. The keys of `fieldsV1` must already be in wire order. */
 export function entryOf(
   manager: Omit<Manager, 'fields' | 'entry'>,
   fieldsV1: JsonObject,
@@ -144,8 +151,8 @@ export function entryOf(
 }
 
 /**
- * Folds the oldest updates together, API version by API version, until no more than the limit are left. The first of a
- * version joins the entry of earlier times, or becomes it.
+ * Merges the oldest Update managers, per API version, until their number is within the limit. The
+ * first of each version joins the existing ancient-changes entry, or becomes it.
  */
 export function* capUpdates(managers: Managers): Steps<void> {
   const updates = [...managers].filter(([, { operation }]) => operation === 'Update');

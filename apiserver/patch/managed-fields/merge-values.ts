@@ -1,12 +1,15 @@
-// mergeValues: a live value with a configuration applied to it. Nothing goes here: what the configuration does not
-// name stays until prune-fields.ts has looked at it.
+// Merges an applied configuration into a live value. Fields that the configuration omits are kept;
+// `pruneFields` removes them afterwards.
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { atOnce, membersPerStep, type Steps } from '../../apimachinery/incremental.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
 import { getMember, setMember } from './safe-properties.js';
 import { asMap, elementOrNothing, groupInSteps, memberType, namesOf } from './typed-value.js';
 
-/** Undefined: there is none. The result may share with both, which stay as they are. */
+/**
+ * Merges two values, either of which may be absent. Mutates neither; the result may share structure
+ * with both.
+ */
 export const mergeValues = (
   type: Type,
   live: Json | undefined,
@@ -16,7 +19,7 @@ export const mergeValues = (
   return applied === undefined ? live : atOnce(merged(type, live, applied));
 };
 
-/** The same for whole objects; long maps and lists take more than one step. */
+/** Like `mergeValues` for whole objects, but yields while processing large maps and lists. */
 export function* mergeInSteps(
   type: Type,
   live: JsonObject,
@@ -25,7 +28,10 @@ export function* mergeInSteps(
   return asMap(yield* merged(type, live, applied)) ?? {};
 }
 
-/** What is owned as a whole is the configuration's. Null and what is empty take nothing away from the rest. */
+/**
+ * Atomic values are replaced by the applied value. An applied null or empty value removes nothing
+ * from a granular map or list.
+ */
 function* merged(type: Type, live: Json, applied: Json): Steps<Json> {
   const { map, list } = type;
   if (typeof live !== 'object' || live === null) return applied;
@@ -60,7 +66,10 @@ function* mergedMaps(map: MapType, live: JsonObject, applied: JsonObject): Steps
   return result;
 }
 
-/** The configuration's order; what only the live list has keeps its place among those that both have. */
+/**
+ * Merges associative lists in the configuration's order. Items that are only in the live list keep
+ * their position relative to the shared items.
+ */
 function* mergedLists(
   list: ListType,
   live: readonly Json[],
@@ -96,29 +105,31 @@ function* mergedLists(
   return result.finish();
 }
 
-/** An item that both lists have. */
+/** An item that is in both lists. */
 interface Shared {
-  /** In the live list. Several share the key: the configuration's item replaces them all. */
+  /**
+   * Its indexes in the live list. If the key is duplicated, the applied item replaces all of them.
+   */
   readonly places: number[];
-  /** The first. */
+  /** The first live item with this key. */
   readonly item: Json;
 }
 
-/** What else is in the live list. */
+/** A live item that is not in the configuration. */
 interface Other {
   readonly place: number;
-  /** Undefined: one more of those that share their key. */
+  /** Undefined for a later duplicate of a shared key, which only marks a position. */
   readonly item: Json | undefined;
 }
 
-/** Takes the configuration's items one by one and puts the live list's others among them. */
+/** Builds the merged list from the applied items, interleaving the live-only items. */
 class MergedList {
   readonly #items: Json[] = [];
-  /** In the live list's order, taken from the front. */
+  /** In live order, consumed from the front. */
   readonly #others: readonly Other[];
   #othersTaken = 0;
   #lastPlace = -1;
-  /** The configuration's own, which wait for the next item that both have. */
+  /** New applied items, which are emitted before the next shared item. */
   #waiting: Json[] = [];
 
   constructor(others: readonly Other[]) {
@@ -130,8 +141,8 @@ class MergedList {
   }
 
   addShared(places: readonly number[], item: Json): void {
-    // Undefined: the configuration has turned it round with the one before. Then nothing stands between the two, and all
-    // others come first.
+    // Undefined if the configuration reorders this item before the previous shared one. All
+    // remaining live-only items are then emitted first.
     const place = places.find((one) => one > this.#lastPlace);
     const end = place ?? Infinity;
     for (; this.#othersTaken < this.#others.length; this.#othersTaken++) {
@@ -148,7 +159,7 @@ class MergedList {
   finish(): Json[] {
     let settledCount = 0;
     for (const { item } of this.#others.slice(this.#othersTaken)) {
-      // A place that a repeated item leaves goes to the next new one.
+      // The next new item takes the position of a removed duplicate.
       const next = item === undefined ? this.#waiting[settledCount++] : item;
       if (next !== undefined) this.#items.push(next);
     }

@@ -1,6 +1,5 @@
-// newFields: what an object that was not there adds. The same set as a comparison with `{}` finds
-// (compare-values.ts), but in one walk and with its elements already in the order FieldsV1 is written in: every
-// create does this.
+// Computes the field set of a newly created object. The result equals a comparison with `{}`, but
+// takes one traversal and is already in FieldsV1 order. This runs on every create.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
 import { anything, type MapType, type Type } from '../../apimachinery/compiled-type.js';
@@ -17,7 +16,7 @@ export function* newFields(type: Type, object: JsonObject): Steps<FieldSet> {
   return fields;
 }
 
-/** Of a struct that Go has there in any case: it is not new itself. */
+/** Returns the fields of a struct that always exists in Go, and so is not itself added. */
 function membersOf(map: MapType, value: JsonObject, long: LongValues): FieldSet {
   const result: GrowingSet = {};
   for (const name of namesInOrder(value)) {
@@ -33,7 +32,7 @@ function membersOf(map: MapType, value: JsonObject, long: LongValues): FieldSet 
   return result;
 }
 
-/** Undefined: nothing new in it. */
+/** Returns the fields that differ from the Go zero value, or undefined if there are none. */
 function sinceZero(type: Type, zero: Json, member: Json, long: LongValues): FieldSet | undefined {
   const { map, list } = type;
   let fields: FieldSet;
@@ -45,7 +44,7 @@ function sinceZero(type: Type, zero: Json, member: Json, long: LongValues): Fiel
     list !== undefined &&
     list.kind !== 'atomic'
   ) {
-    // A long list's node is still empty.
+    // Checks the items, because a large list's node is filled later and is still empty here.
     if (!member.some((item) => elementOrNothing(list, item) !== undefined)) return undefined;
     return allItems(list, member, {}, long);
   } else return written(compareMember('f:it', type, zero, member))['f:it'];

@@ -1,9 +1,14 @@
-// Shape: what decides which fields of a new object are owned. The names of its members and what tells its items apart;
-// of other values only whether they are there, and empty. Most objects of a kind have the shape of one before, and
-// comparing shapes costs a small part of working out the fields (new-fields.ts).
+// A fingerprint captures what determines a new object's field set: its field names, its list item
+// keys, and whether other values are present or empty. Most objects of a kind match a recent
+// fingerprint, and matching is much cheaper than computing the field set.
 import { equalJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
-import { anything, type ListType, type MapType, type Type } from '../../apimachinery/compiled-type.js';
+import {
+  anything,
+  type ListType,
+  type MapType,
+  type Type,
+} from '../../apimachinery/compiled-type.js';
 
 export type Shape = Trait | MapShape | ListShape | ZeroShape;
 
@@ -22,16 +27,21 @@ interface MapShape {
 }
 
 interface ListShape {
-  /** By which members items are told apart; undefined: as a whole. */
+  /** The fields that identify an item. Undefined for a set, where the item is its own key. */
   readonly keys: readonly string[] | undefined;
   readonly items: readonly { readonly identity: readonly unknown[]; readonly shape: Shape }[];
 }
 
-/** A value weighs 1, and a text that its shape keeps 1 more for every 32 characters: clients send what they like. */
+/**
+ * Limits the size of a fingerprint, because clients control its content. Each value weighs 1, and
+ * each retained string 1 more per 32 characters.
+ */
 const weightMax = 500;
 const weightOf = (text: string): number => text.length >> 5;
 
-/** Undefined: larger than worth remembering, or of no use, as no other object has it. */
+/**
+ * Returns undefined if the fingerprint is too large to cache or could never match another object.
+ */
 export function shapeOf(type: Type, value: Json): Shape | undefined {
   const room = { left: weightMax };
   const shape = valueShape(type, value, room);
@@ -89,15 +99,18 @@ const identityOf = (
   keys === undefined ? [item] : isJsonObject(item) ? keys.map((key) => item[key]) : [];
 
 function kept(part: Json | undefined, room: { left: number }): Json | undefined {
-  // Objects are told apart by being the same one, which those of two requests never are.
+  // Objects would be compared by reference, so they could never match across requests.
   if (typeof part === 'object' && part !== null) room.left = -1;
   if (typeof part !== 'string') return part;
   room.left -= weightOf(part);
-  // A copy: a text cut out of a request's body keeps all of the body in memory.
+  // Copies the string, because a V8 slice would keep the whole request body in memory.
   return room.left < 0 ? undefined : Buffer.from(part, 'utf16le').toString('utf16le');
 }
 
-/** Members must come in the same order, too: those of objects made by one program do. */
+/**
+ * Returns true if the value matches. Key order must match too, as it does for objects from the same
+ * client.
+ */
 export function hasShape(value: Json | undefined, shape: Shape): boolean {
   if (shape === 'scalar') return typeof value !== 'object' && value !== undefined;
   if (typeof shape === 'string') return traitOf(value) === shape;

@@ -1,9 +1,15 @@
-// What appears or disappears with a whole value: not only its leaves, as applying it would claim (applied-fields.ts),
-// but also its structs and lists.
+// Computes the fields of a value that is added or removed entirely. Unlike the applied field set,
+// this includes the enclosing structs and lists as well as the leaves.
 import { compareText } from '../../apimachinery/utf8-compare.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { membersPerStep, type Steps } from '../../apimachinery/incremental.js';
-import { anything, type Field, type ListType, type MapType, type Type } from '../../apimachinery/compiled-type.js';
+import {
+  anything,
+  type Field,
+  type ListType,
+  type MapType,
+  type Type,
+} from '../../apimachinery/compiled-type.js';
 import { emptySet, startNode, type FieldSet, type GrowingSet } from './field-set.js';
 import { fieldElement, sortElements, sortManyElements } from './path-element.js';
 import { asList, asMap, elementOrNothing, firstShape } from './typed-value.js';
@@ -11,21 +17,21 @@ import { asList, asMap, elementOrNothing, firstShape } from './typed-value.js';
 const leaf: FieldSet = emptySet;
 
 /**
- * The long lists and maps that a walk came by: their nodes are in its set already, without what is in them, which comes in
- * by and by. Only then is the set to be used.
+ * Defers the large lists and maps found during a traversal. Their nodes are added to the set empty,
+ * so the set is incomplete until `fill` has run.
  */
 export class LongValues {
-  // What is in them may be long, too, and joins the others.
+  // Grows during `fill`, because deferred values can contain more large values.
   readonly #found: Steps<void>[] = [];
 
-  /** False: it is a short one. */
+  /** Defers a list if it is large. Returns false otherwise. */
   takeList(list: ListType, value: readonly Json[], result: GrowingSet): boolean {
     if (value.length <= membersPerStep) return false;
     this.#found.push(this.#addItems(list, value, result));
     return true;
   }
 
-  /** The map's node; undefined: it is a short one. */
+  /** Defers a map if it is large, and returns its node. Returns undefined otherwise. */
   takeMap(map: MapType, names: readonly string[], value: JsonObject): FieldSet | undefined {
     if (names.length <= membersPerStep) return undefined;
     const result = startNode(true);
@@ -73,8 +79,8 @@ function* addInOrder(nodes: Nodes, result: GrowingSet): Steps<void> {
 }
 
 /**
- * Node (not root) of everything in a value that is new or gone as a whole: all of it is in the set. Elements are in
- * the order of FieldsV1. Long lists and maps are left to `long`, if there is one.
+ * Returns a non-root node with all of a value's fields, in FieldsV1 order. Large lists and maps go
+ * to `deferred`, if that is provided.
  */
 export function allFields(type: Type, value: Json, long?: LongValues): FieldSet {
   switch (firstShape(type, value)) {
@@ -93,7 +99,7 @@ export function allFields(type: Type, value: Json, long?: LongValues): FieldSet 
   }
 }
 
-/** Adds the items' nodes to `result`, which is the caller's own. */
+/** Adds the nodes of a list's items, mutating `result`. */
 export function allItems(
   list: ListType,
   value: readonly Json[],
@@ -116,7 +122,7 @@ export function allItems(
 
 type Nodes = Map<string, FieldSet>;
 
-/** Items that share a key are owned together, as one leaf. */
+/** Items with a duplicate key are owned together, as one leaf. */
 function addItem(nodes: Nodes, list: ListType, item: Json, long: LongValues | undefined): void {
   const element = elementOrNothing(list, item);
   if (element === undefined) return;
@@ -141,7 +147,10 @@ function allMembers(map: MapType, value: JsonObject, long: LongValues | undefine
 export const elementOf = (field: Field | undefined, name: string): string =>
   field?.element ?? fieldElement(name);
 
-/** Up to here insertion beats sort(), which allocates: most structs have a dozen members. */
+/**
+ * Up to this size, insertion sort beats sort(), which allocates. Most structs have about a dozen
+ * fields.
+ */
 const fewNames = 24;
 
 function insertionSort(names: string[]): string[] {
@@ -158,7 +167,7 @@ function insertionSort(names: string[]): string[] {
   return names;
 }
 
-/** Byte order: that of the members' elements. */
+/** Returns the keys in byte order, which is the order of their path elements. */
 export const namesInOrder = (value: JsonObject): string[] => inOrder(Object.keys(value));
 
 const inOrder = (names: string[]): string[] =>

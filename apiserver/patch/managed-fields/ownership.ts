@@ -1,6 +1,6 @@
-// Ownership: what a change from one version of an object to the next does to its managers. Whoever changes a
-// field owns it alone; whoever's field disappears owns it no more. Nobody owns what names the object, nor what the server
-// itself keeps in the metadata. Shared by apply.ts and update.ts.
+// The field ownership rules shared by apply and update. A manager that changes a field becomes its
+// only owner, and a removed field has no owner. Identity fields and server-managed metadata are
+// never owned.
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
@@ -18,24 +18,26 @@ import {
 } from './field-set.js';
 import { withFields, type Manager, type Managers } from './managers.js';
 
-/** What both kinds of write have in common. */
+/** The inputs common to apply and update. */
 export interface WriteInput {
   readonly live: KubeObject | undefined;
   readonly type: Type;
-  /** Field manager's name; '' counts as "unknown". */
+  /** The field manager's name. '' is recorded as "unknown". */
   readonly manager: string;
-  /** RFC 3339, seconds; undefined: this write's time is not kept. */
+  /** An RFC 3339 time with second precision. If undefined, no timestamp is recorded. */
   readonly now: string | undefined;
   readonly subresource?: string | undefined;
-  /** Fields this endpoint never writes, with all below: `['status']`. Dotted paths of plain members. */
+  /** Dotted paths that this endpoint never writes, including their descendants: `['status']`. */
   readonly ignoreFields?: readonly string[] | undefined;
-  /** The only fields this endpoint writes (a custom resource's /status): `['status']`. */
+  /**
+   * The only paths that this endpoint writes, such as `['status']` for a custom resource's /status.
+   */
   readonly onlyFields?: readonly string[] | undefined;
-  /** What the object can be converted to; undefined: whatever its managers wrote in. */
+  /** The API versions that the object can be converted to. If undefined, all are accepted. */
   readonly apiVersions?: ReadonlySet<string> | undefined;
 }
 
-/** Never owned by anyone: identity and what the server itself maintains. */
+/** The fields that are never owned: identity and server-managed metadata. */
 const unowned = setOfFields([
   'apiVersion',
   'kind',
@@ -62,7 +64,7 @@ function pathSet(paths: readonly string[] | undefined): FieldSet | undefined {
   return set;
 }
 
-/** What of a comparison counts: not the ignored fields, and only the others when they are named. */
+/** Applies a field filter to each set of a comparison. */
 function filterComparison(
   { added, modified, removed }: Comparison,
   filter: (set: FieldSet) => FieldSet,
@@ -70,7 +72,7 @@ function filterComparison(
   return { added: filter(added), modified: filter(modified), removed: filter(removed) };
 }
 
-/** A filter from the fields a write does not touch, or from the only ones it does. */
+/** Returns a filter that keeps the fields in `only`, if it is set, and drops those in `ignored`. */
 function fieldFilter(
   ignored: FieldSet | undefined,
   only: FieldSet | undefined,
@@ -87,7 +89,10 @@ export const filterOf = ({
 }: Pick<WriteInput, 'ignoreFields' | 'onlyFields'>): ((set: FieldSet) => FieldSet) =>
   fieldFilter(pathSet(ignoreFields), pathSet(onlyFields));
 
-/** In which somebody wrote once, and in which nobody can see what became of his fields. */
+/**
+ * Returns a manager's API version that no longer exists, if any. That manager's fields cannot be
+ * tracked, because the object cannot be converted to its version.
+ */
 export function goneVersion(
   managers: Managers,
   { apiVersions }: Pick<WriteInput, 'apiVersions'>,
@@ -105,7 +110,7 @@ export function* changesBetween(
   return filterComparison(yield* compareInSteps(type, before, after), filter);
 }
 
-/** Fields others own that a change touches. */
+/** Returns the fields that a change adds or modifies and that other managers own. */
 export function contested(
   managers: Managers,
   { added, modified }: Comparison,
@@ -122,7 +127,7 @@ export function contested(
   return result;
 }
 
-/** Takes from everybody but the writer what it took over and what is gone. */
+/** Removes the written and the deleted fields from every manager except the writer. */
 export function* dispossess(
   managers: Managers,
   changes: Comparison,
@@ -142,7 +147,7 @@ export function* dispossess(
   }
 }
 
-/** The object as managers see it. The rest is shared with the argument. */
+/** Returns a shallow copy without managedFields, or the object itself if it has none. */
 export function withoutManagedFields(object: KubeObject): KubeObject {
   if (object.metadata.managedFields === undefined) return object;
   const metadata = { ...object.metadata };

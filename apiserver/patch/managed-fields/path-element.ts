@@ -1,6 +1,6 @@
-// Path elements: one step from a value to a value inside it, in the form FieldsV1 writes them. `f:name` is a
-// member, `k:{"name":"nginx"}` an item of a keyed list, `v:"x"` an item of a set, `i:0` an index. The text is
-// canonical (sorted keys, Go's JSON), so equal elements are equal strings.
+// FieldsV1 path elements: `f:name` is a field, `k:{"name":"nginx"}` an item of a keyed list,
+// `v:"x"` an item of a set, and `i:0` an index. Elements use canonical JSON, as Go encodes it, so
+// equal elements are equal strings.
 import { parseJson } from '../../apimachinery/json/json.js';
 import { sortInSteps, type Steps } from '../../apimachinery/incremental.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
@@ -19,8 +19,9 @@ export const isField = (element: string): boolean => element.startsWith('f:');
 export const fieldName = (element: string): string => element.slice(2);
 
 /**
- * Canonical text of an element a client wrote; undefined for a kind of element this version does not know, which
- * is ignored. Throws when the text is malformed.
+ * Canonicalizes an element sent by a client. Returns undefined for an unknown element type, which
+ * is ignored.
+ * @throws if the element is malformed.
  */
 export function canonicalElement(text: string): string | undefined {
   if (text.length < 2) throw new Error('key must be 2 characters long');
@@ -43,7 +44,7 @@ export function canonicalElement(text: string): string | undefined {
   }
 }
 
-/** `.name`, `[name="nginx"]`, `[="x"]`, `[0]`: as conflicts and errors print it. */
+/** Formats an element for conflicts and errors: `.name`, `[name="nginx"]`, `[="x"]` or `[0]`. */
 export function displayElement(element: string): string {
   const rest = element.slice(2);
   switch (element[0]) {
@@ -75,7 +76,7 @@ function displayValue(value: Json): string {
 
 const kindOrder = '.fkvi';
 
-/** Members by name, then keyed items by their keys' values, then set items by value, then indexes. */
+/** Sorts fields by name, then keyed items by key, then set items by value, then indexes. */
 export function sortElements(elements: readonly string[]): string[] {
   if (elements.length < 2) return [...elements];
   if (elements.every((element) => isField(element) || element === '.' || plainKey.test(element)))
@@ -88,7 +89,7 @@ export function sortElements(elements: readonly string[]): string[] {
 
 const elementsPerStep = 1_000;
 
-/** As sortElements. */
+/** Like `sortElements`, but yields periodically. */
 export function* sortManyElements(elements: readonly string[]): Steps<string[]> {
   const places: Place[] = [];
   for (const element of elements) {
@@ -99,11 +100,11 @@ export function* sortManyElements(elements: readonly string[]): Steps<string[]> 
   return sorted.map(({ element }) => element);
 }
 
-/** An element with what it is sorted by. */
+/** An element with its parsed sort key. */
 interface Place {
   readonly element: string;
   readonly kind: number;
-  /** Of a keyed item. */
+  /** The keys of a keyed list item. */
   readonly keys: Keys | undefined;
   readonly value: Json;
 }
@@ -116,7 +117,7 @@ function placeOf(element: string): Place {
   return { element, kind: kindOrder.indexOf(element.charAt(0)), keys, value };
 }
 
-/** One key with a plain text value: the order of the elements' text is that of the values. */
+/** Matches a single key with a simple string value. Such elements can be sorted as strings. */
 const plainKey = /^k:\{"\w+":"[\w./-]*"\}$/;
 
 function contentOf(element: string): Json {
@@ -141,7 +142,7 @@ function compareKeys(left: Keys, right: Keys): number {
   return left.length - right.length;
 }
 
-/** Numbers before strings before booleans before the rest. */
+/** Orders numbers first, then strings, then booleans, then everything else. */
 function compareScalars(a: Json, b: Json): number {
   const order = scalarRank(a) - scalarRank(b);
   if (order !== 0) return order;

@@ -1,5 +1,6 @@
-// dropFields: a merged object without what its applier listed before, lists no more, and nobody else owns. Goes down
-// along those fields alone: what no apply ever set is not looked at, but goes with what it is in.
+// Prunes the fields that a manager stopped applying and that no other manager owns. Only the paths
+// to those fields are visited. A field that was never applied is removed only along with its
+// parent.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { membersPerStep, type Steps } from '../../apimachinery/incremental.js';
 import type { ListType, MapType, Type } from '../../apimachinery/compiled-type.js';
@@ -15,15 +16,15 @@ import {
   namesOf,
 } from './typed-value.js';
 
-/** A value, the object or something in it, with what is known of its fields. */
+/** The object or a value inside it, with the field sets at that path. */
 export interface Part<Value extends Json = Json> {
   readonly type: Type;
   readonly value: Value;
-  /** What the writer's last apply had in it and this one does not. */
+  /** The fields in the manager's previous configuration that the new one omits. */
   readonly dropped: FieldSet;
-  /** What anybody owns in it from now on. */
+  /** The fields that any manager owns after this apply. */
   readonly owned: FieldSet | undefined;
-  /** What the configuration has there. */
+  /** The applied configuration's value at this path. */
   readonly applied: Json | undefined;
 }
 
@@ -31,7 +32,7 @@ export function* dropFields(object: Part<JsonObject>): Steps<JsonObject> {
   return asMap(yield* contentLeft(object)) ?? {};
 }
 
-/** Undefined: something went, and nothing is left that an apply could own. */
+/** Returns the pruned value, or undefined if pruning left nothing that an apply could own. */
 function* contentLeft(part: Part): Steps<Json | undefined> {
   const { type, value, dropped } = part;
   const { map, list } = type;
@@ -95,20 +96,26 @@ function* itemsLeft(
 
 const gone = Symbol('gone');
 
-/** Undefined: it has become empty and is left out, but what it is in counts it as there. */
+/**
+ * The result of pruning a child. Undefined means that it became empty: it is omitted, but does not
+ * make its parent count as empty.
+ */
 type Rest = Json | undefined | typeof gone;
 
 function* partLeft(part: Part, isDeclared: boolean): Steps<Rest> {
   const { type, value, dropped, owned, applied } = part;
-  // A declared member is there for what is in it: whoever has any of that holds it, too.
+  // A declared field is kept as long as any manager owns something inside it.
   if (isDeclared ? owned === undefined : isMember(dropped) && !isMember(owned))
     return !isDeclared || isOwnable(type, value) ? gone : value;
   const content = yield* contentLeft(part);
-  // The configuration may have {}, or [], which owned nothing that could have stayed.
+  // Keeps an empty map or list from the configuration, although it owns no fields.
   return content === undefined ? applied : content;
 }
 
-/** No apply owns a list without items, nor a struct that holds nothing but such lists. */
+/**
+ * Returns false for an empty non-atomic list and for a struct that contains only such lists. No
+ * apply can own those.
+ */
 function isOwnable({ map, list }: Type, value: Json): boolean {
   if (Array.isArray(value)) return value.length > 0 || list === undefined || list.kind === 'atomic';
   if (!isJsonObject(value) || map === undefined || map.isAtomic) return true;

@@ -1,6 +1,6 @@
-// reconcileFields: a field set recorded under an older schema, under the present one, for owners of objects whose
-// definition has changed since they wrote. What was owned in parts and is atomic now is owned as a whole by everybody who
-// had a part. (The other way, from atomic to granular, needs nothing: the owner keeps the field itself.)
+// Updates a field set after a schema change, such as a CRD update. If a granular map or list has
+// become atomic, every manager that owned part of it now owns all of it. The reverse needs no
+// change: the manager keeps the field itself.
 import type { Type } from '../../apimachinery/compiled-type.js';
 import {
   childElements,
@@ -12,7 +12,7 @@ import {
 } from './field-set.js';
 import { fieldName, isField } from './path-element.js';
 
-/** The same set when nothing changed. */
+/** Returns `set` itself if nothing changed. */
 export function reconcileFields(type: Type, set: FieldSet): FieldSet {
   const elements = childElements(set);
   if (elements.length === 0) return set;
@@ -32,7 +32,7 @@ function reconcileNode(type: Type, node: FieldSet): FieldSet {
   const [first] = childElements(node);
   if (first === undefined) return node;
   const isAtomic = isField(first) ? type.map?.isAtomic : type.list?.kind === 'atomic';
-  // An empty node is a leaf: in the set itself.
+  // An empty node is a leaf, so the field itself is in the set.
   return isAtomic === true ? emptySet : reconcileFields(type, node);
 }
 

@@ -1,5 +1,5 @@
-// Reading and writing members of objects whose keys come from clients: `constructor` or `__proto__` as a label
-// name must be an ordinary key. Every dynamic access in this folder goes through here.
+// Property access for objects whose keys come from clients, where `constructor` and `__proto__`
+// must be ordinary keys. Use these helpers for all dynamic property access in the patch code.
 import { setKey } from '../../apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 

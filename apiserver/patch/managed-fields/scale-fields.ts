@@ -1,5 +1,6 @@
-// managedFields between an object and its /scale: whoever owns the replicas there owns them here, so that who applies the
-// object is told of an autoscaler that sets them. Only this one field crosses; the Scale itself stores nothing.
+// Maps ownership of the replicas field between an object and its /scale subresource, so that an
+// apply of the object conflicts with an autoscaler that sets replicas. No other field is mapped,
+// and the Scale itself is not stored.
 import type { ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
 import {
   difference,
@@ -17,7 +18,7 @@ const scaleVersion = 'autoscaling/v1';
 const pathInScale = ['f:spec', 'f:replicas'];
 const replicasInScale = setOfFields(['spec.replicas']);
 
-/** The Scale's managedFields. `replicasPath` is the object's, as `.spec.replicas`. */
+/** Returns the Scale's managedFields. `replicasPath` is the parent's, such as `.spec.replicas`. */
 export function scaleManagedFields(
   parent: readonly ManagedFieldsEntry[] | undefined,
   replicasPath: string,
@@ -32,7 +33,7 @@ export function scaleManagedFields(
   return writeManagers(managers);
 }
 
-/** The object's managedFields after a write to its Scale left the Scale with `scale`. */
+/** Returns the parent's managedFields after a write to /scale resulted in the entries `scale`. */
 export function parentManagedFields(
   parent: readonly ManagedFieldsEntry[] | undefined,
   scale: readonly ManagedFieldsEntry[] | undefined,
@@ -50,7 +51,7 @@ export function parentManagedFields(
     if (!has(manager.fields, pathInScale)) continue;
     const id = managerId({ ...manager, apiVersion });
     const fields = union(managers.get(id)?.fields ?? {}, replicas);
-    // The real server tells no time of what was written to /scale, either.
+    // Like kube-apiserver, this records no timestamp for a write to /scale.
     const { time } = before.get(id) ?? { time: undefined };
     managers.set(id, { ...manager, apiVersion, time, fields, entry: undefined });
   }

@@ -1,5 +1,5 @@
-// typeErrors: everything about an applied configuration that does not fit its type, one line each:
-// `.spec.foo: field not declared in schema`. Rules and words are those of structured-merge-diff's package typed.
+// Validates an applied configuration against its type, with errors such as `.spec.foo: field not
+// declared in schema`. The rules and messages are those of structured-merge-diff's typed package.
 import { errorCharactersMax } from '../../apimachinery/api-error.js';
 import { violationsMax } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
@@ -9,14 +9,14 @@ import { goKind, goValue } from './go-format.js';
 import { displayElement } from './path-element.js';
 import { firstShape, ItemError, itemElement } from './typed-value.js';
 
-/** As many as anybody is told of other violations. */
+/** Returns the type errors, up to the same limits as other validation errors. */
 export function typeErrors(type: Type, value: Json): readonly string[] {
   const check = new TypeCheck(isJsonObject(value) ? value : {});
   check.value(type, value, () => '');
   return check.errors;
 }
 
-/** Written out for errors only: naming an item of a keyed list costs more than checking it. */
+/** A lazy path, because formatting a keyed list item costs more than checking it. */
 type Place = () => string;
 
 class TypeCheck {
@@ -24,7 +24,7 @@ class TypeCheck {
   readonly #shown: (value: Json) => string;
   #characters = 0;
 
-  /** A password that is a number, and not quoted, fits no Secret. */
+  /** Redacts the values of a Secret in messages. An unquoted numeric password is a type error. */
   constructor(configuration: JsonObject) {
     this.#shown = (value) => shownOf(configuration, () => goValue(value));
   }

@@ -1,16 +1,20 @@
-// A value seen through its Type: which of the type's shapes it has, its members and the path elements of its
-// list items. The checks of an applied configuration are in type-errors.ts, the walkers over two values in
-// compare-values.ts and merge-values.ts. Rules are structured-merge-diff's package typed.
+// Helpers for traversing a value according to its type: its kind, its fields, and the path elements
+// of its list items. The rules are those of structured-merge-diff's typed package.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { atOnce, membersPerStep, type Steps } from '../../apimachinery/incremental.js';
-import { anything, type ListType, type MapType, type Type } from '../../apimachinery/compiled-type.js';
+import {
+  anything,
+  type ListType,
+  type MapType,
+  type Type,
+} from '../../apimachinery/compiled-type.js';
 import { goJson } from './go-format.js';
 import { getMember } from './safe-properties.js';
 import { valueElement } from './path-element.js';
 
 export type Shape = 'map' | 'scalar' | 'list';
 
-/** The shapes a type leaves open for a value; null fits all of them. Tried in this order. */
+/** Returns the kinds that a type allows for a value, in order of preference. Null matches all. */
 export function shapesOf(type: Type, value: Json): readonly Shape[] {
   if (typeof value !== 'object') {
     if (type.scalar !== undefined) return scalarOnly;
@@ -38,7 +42,10 @@ export const asMap = (value: Json | undefined): JsonObject | undefined =>
 export const asList = (value: Json | undefined): readonly Json[] | undefined =>
   Array.isArray(value) ? value : undefined;
 
-/** Of the members that are there. Asked for once a walk: of a large map it takes longer than all its members. */
+/**
+ * Returns the keys with defined values. Call it once per traversal, because listing the keys of a
+ * large map costs more than visiting them.
+ */
 export function namesOf(map: JsonObject | undefined): string[] {
   if (map === undefined) return [];
   const names = Object.keys(map);
@@ -46,15 +53,18 @@ export function namesOf(map: JsonObject | undefined): string[] {
   return isWhole ? names : names.filter((name) => map[name] !== undefined);
 }
 
-/** Type of a member; unknown members of a closed type are treated as untyped (they are pruned elsewhere). */
+/** Returns a field's type. Undeclared fields are treated as untyped; they are pruned elsewhere. */
 export function memberType(map: MapType, name: string): Type {
   return map.fields.get(name)?.type ?? map.others ?? anything;
 }
 
-/** An item that cannot be told apart by its keys or value. */
+/** A list item that cannot be identified by its keys or value. */
 export class ItemError extends Error {}
 
-/** The path element of an item of a set or keyed list. Throws ItemError. */
+/**
+ * Returns the path element of an item in a set or keyed list.
+ * @throws ListItemError if the item cannot be identified.
+ */
 export function itemElement(type: ListType, item: Json): string {
   const element = elementOrNothing(type, item);
   if (element === undefined) throw new ItemError(itemProblem(type, item));
@@ -62,8 +72,9 @@ export function itemElement(type: ListType, item: Json): string {
 }
 
 /**
- * Undefined where itemElement throws: a list may have a million such items, and errors are dear to make. For objects
- * that are stored already: what slipped in then must not block every later write.
+ * Like `itemElement`, but returns undefined instead of throwing. A list may have a million invalid
+ * items, and errors are expensive. Used for stored objects, whose invalid items must not block
+ * later writes.
  */
 export function elementOrNothing(type: ListType, item: Json): string | undefined {
   if (type.kind !== 'map') return typeof item === 'object' ? undefined : valueElement(item);
@@ -91,7 +102,7 @@ function itemProblem({ kind, keys }: ListType, item: Json): string {
   return `associative list with keys has an element that omits all key fields [${names}] (and doesn't have default values for any key fields)`;
 }
 
-/** Items by path element in order of first appearance; items without one are left out. */
+/** Groups items by path element, in order of first appearance. Skips items that have none. */
 export const groupItems = (type: ListType, list: readonly Json[]): Map<string, Json[]> =>
   atOnce(groupInSteps(type, list));
 

@@ -1,6 +1,6 @@
-// recordUpdate: field ownership of every write that is not a server-side apply (create, PUT, the other patches).
-// The writer owns what it changed, from then on. Runs on each of these writes, so a write that changes nothing
-// leaves all entries as they are.
+// Updates managedFields for every write other than a server-side apply: create, PUT and the other
+// patch types. The writer takes ownership of the fields that it changes. A no-op write leaves all
+// entries unchanged.
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ManagedFieldsEntry } from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
@@ -27,26 +27,31 @@ import {
 } from './ownership.js';
 
 export interface UpdateInput extends WriteInput {
-  /** The object about to be stored; its metadata.managedFields is set or removed. */
+  /** The object to be stored. Its `metadata.managedFields` is modified in place. */
   readonly updated: KubeObject;
 }
 
-/** Clients may edit managedFields ([] or [{}] clears them); a client that leaves them out keeps the live ones. */
+/**
+ * Records a write in managedFields. A client may edit them, or clear them with [] or [{}]. If it
+ * omits them, the live entries are used.
+ */
 export function* recordUpdate(input: UpdateInput): Steps<void> {
   const { live, updated } = input;
   const managers = currentManagers(input);
   yield;
-  // As in kube-apiserver: an update does not fail for the sake of its owners, and nobody is one any more.
+  // If a manager's API version no longer exists, kube-apiserver clears managedFields instead of
+  // failing the update.
   if (goneVersion(managers, input) !== undefined) {
     if (input.subresource !== 'scale') {
       setManagedFields(updated, undefined);
       return;
     }
-    // What is written to a Scale is compared as a Scale: the others stay.
+    // A write to /scale is compared as a Scale, so the other managers are kept.
     for (const [id, { apiVersion }] of managers)
       if (input.apiVersions?.has(apiVersion) === false) managers.delete(id);
   }
-  // Once cleared, an object is tracked again only from its first server-side apply on.
+  // A create starts tracking. An existing object whose managedFields were cleared is not tracked
+  // again until its next server-side apply.
   if (live === undefined && managers.size === 0) {
     setManagedFields(updated, yield* ownershipOfNew(input));
     return;
@@ -66,7 +71,7 @@ export function setManagedFields(
 function currentManagers({ live, updated, subresource }: UpdateInput): Managers {
   const liveEntries = live?.metadata.managedFields;
   const sent = updated.metadata.managedFields;
-  // Most clients send back what they got: that was checked when it was written.
+  // Most clients send back the entries that they read, which were validated when they were stored.
   if ((subresource ?? '') === '' && sent !== undefined && !equalJson(sent, liveEntries)) {
     if (isReset(sent)) return new Map();
     const managers = readableManagers(sent);
@@ -75,7 +80,7 @@ function currentManagers({ live, updated, subresource }: UpdateInput): Managers 
   return storedManagers(liveEntries);
 }
 
-/** What cannot be read counts as left out. */
+/** Returns undefined for malformed entries, which are treated as omitted. */
 function readableManagers(entries: readonly ManagedFieldsEntry[]): Managers | undefined {
   try {
     return readManagers(entries);
@@ -87,7 +92,7 @@ function readableManagers(entries: readonly ManagedFieldsEntry[]): Managers | un
 const isReset = (entries: readonly ManagedFieldsEntry[]): boolean =>
   entries.length === 0 || (entries.length === 1 && Object.keys(entries[0] ?? {}).length === 0);
 
-/** The creator owns everything. */
+/** Returns the managedFields of a new object, whose creator owns all of its fields. */
 function* ownershipOfNew(input: UpdateInput): Steps<ManagedFieldsEntry[] | undefined> {
   const fields = yield* fieldsOfNew(input, input.updated);
   return isEmpty(fields) ? undefined : [entryOf({ ...writerOf(input), time: input.now }, fields)];
@@ -125,8 +130,8 @@ function* recordChanges(input: UpdateInput, managers: Managers): Steps<void> {
 }
 
 /**
- * When `updated` differs from `live` only in the times of its managedFields, gives it the live ones back, so that
- * the write is recognised as one that changes nothing. True: the two are now equal.
+ * If `updated` differs from `live` only in its managedFields timestamps, restores the live entries
+ * so that the write is detected as a no-op. Returns true if the objects are now equal.
  */
 export function keepTimesWhenUnchanged(live: KubeObject, updated: KubeObject): boolean {
   if (!equalJson(withoutManagedFields(live), withoutManagedFields(updated))) return false;
