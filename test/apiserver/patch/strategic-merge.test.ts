@@ -368,7 +368,7 @@ describe('a strategic merge patch', () => {
       code: 413,
       reason: 'RequestEntityTooLarge',
       message:
-        'Request entity too large: the patch changes the same items of a list too often: more than 50000 members',
+        'Request entity too large: the patch changes the same items of a list too often: more than 50000 fields',
     });
   });
 });
