@@ -109,7 +109,7 @@ addEventListener('resize', fit);
 effect(fit);
 const writeAddress = addressWriter(desk);
 const frame = (at: number): void => {
-  desk.frame(at);
+  desk.onAnimationFrame(at);
   writeAddress(at);
   requestAnimationFrame(frame);
 };

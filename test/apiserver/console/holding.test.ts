@@ -73,7 +73,7 @@ describe('the next write of kubectl', () => {
     expect(logged).not.toContain('request failed');
     expect(await viewer.give({ type: 'release', id })).toMatchObject({
       code: 400,
-      text: expect.stringContaining('not held'),
+      text: expect.stringContaining('not paused'),
     });
   });
 });
@@ -118,8 +118,8 @@ describe('two viewers with opposite wishes', () => {
 
 describe('orders', () => {
   it.each([
-    [{ type: 'hold', gate: 'nowhere', client: 'kubectl' }, 'this is no order'],
-    [{ type: 'fault', member: 'nobody', fault: 'cut off' }, 'there is no member nobody'],
+    [{ type: 'hold', gate: 'nowhere', client: 'kubectl' }, 'invalid control command'],
+    [{ type: 'fault', member: 'nobody', fault: 'cut off' }, 'member nobody not found'],
     [{ type: 'fault', member: 'default', fault: 'kill' }, 'cannot stop itself'],
   ])('%j: %s', async (order, why) => {
     expect(await viewer.give(order)).toMatchObject({

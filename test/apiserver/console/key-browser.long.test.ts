@@ -113,7 +113,7 @@ describe('a page that asks without end', () => {
     const ends: (() => void)[] = [];
     const list = (): Promise<void> => lists.run(() => new Promise((resolve) => ends.push(resolve)));
     const running = [list(), list()];
-    await expect(list()).rejects.toThrow('wait a moment');
+    await expect(list()).rejects.toThrow('too many concurrent requests');
     for (const end of ends) end();
     await Promise.all(running);
     const codes = Array.from({ length: 100 }, async () => (await viewer.get('/keys')).code);
@@ -131,7 +131,7 @@ describe('a moment', () => {
     const { code, text } = await viewer.get(`/keys?revision=${revision}`);
     expect(code).toBe(410);
     expect(JSON.parse(text)).toEqual({
-      message: `this moment is compacted away: the oldest there is has revision ${revision + 1}`,
+      message: `this revision has been compacted: the oldest available revision is ${revision + 1}`,
       oldest: revision + 1,
     });
     const { keys } = await viewer.json<Keys>(`/keys?revision=${revision + 1}`);

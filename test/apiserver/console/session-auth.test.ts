@@ -57,7 +57,7 @@ describe('the page', () => {
     expect(await ask(new URL('/?token=guess', url))).toMatchObject({ code: 401 });
     for (const path of ['/', '/events', '/keys', '/page.js', '/trace'])
       expect(await ask(new URL(path, url))).toMatchObject({ code: 401 });
-    expect((await ask(new URL('/', url))).text).toMatch(/^open the link .*\n$/);
+    expect((await ask(new URL('/', url))).text).toMatch(/^not authenticated: .*\n$/);
   });
 
   it('answers to its own name only, whatever another name points to', async () => {

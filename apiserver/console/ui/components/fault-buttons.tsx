@@ -61,7 +61,7 @@ export function FaultButtons({ desk, member }: Omit<BesideProps, 'place'>) {
         type="button"
         aria-label={`start again: ${name}`}
         disabled={state === 'starts'}
-        onClick={() => void desk.order({ type: 'mend', member: name })}
+        onClick={() => void desk.sendCommand({ type: 'mend', member: name })}
       >
         {state === 'gone' || state === 'starts' ? back[state] : 'mend'}
       </button>
@@ -77,7 +77,7 @@ export function FaultButtons({ desk, member }: Omit<BesideProps, 'place'>) {
           key={fault}
           type="button"
           aria-label={`${fault}: ${name}`}
-          onClick={() => void desk.order({ type: 'fault', member: name, fault })}
+          onClick={() => void desk.sendCommand({ type: 'fault', member: name, fault })}
         >
           {fault}
         </button>

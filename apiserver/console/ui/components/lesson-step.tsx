@@ -31,7 +31,7 @@ export function Next({ desk, lessons, step }: Shown) {
       )}
       <p class="also">
         {order && mayControl && (
-          <button type="button" class="here" onClick={() => void desk.order(order)}>
+          <button type="button" class="here" onClick={() => void desk.sendCommand(order)}>
             {isTyped ? 'or do it from here' : 'Do it from here'}
           </button>
         )}

@@ -160,7 +160,7 @@ export class Desk {
     this.#known.value++;
   }
 
-  frame(at: number): void {
+  onAnimationFrame(at: number): void {
     const seconds = Math.min(frameMax, (at - this.#before) / 1000);
     this.#before = at;
     if (this.#isOpening) return;
@@ -235,7 +235,7 @@ export class Desk {
   /** Releases the write that is paused at this breakpoint, or else toggles the breakpoint. */
   async toggleGate(gate: Gate): Promise<void> {
     const thread = this.picture.value.thread;
-    if (thread?.gate === gate) await this.order({ type: 'release', id: thread.request.id });
+    if (thread?.gate === gate) await this.sendCommand({ type: 'release', id: thread.request.id });
     else {
       this.goLive();
       await this.controls.toggle(gate);
@@ -246,7 +246,7 @@ export class Desk {
    * Sends a control command. Except for a release, playback first jumps to live, so that the effect
    * is visible at once.
    */
-  order(order: Order): Promise<void> {
+  sendCommand(order: Order): Promise<void> {
     if (order.type !== 'release') this.goLive();
     return this.controls.give(order);
   }

@@ -261,7 +261,9 @@ it('of many tokens that wait for a webhook which hangs, the last are refused', a
   });
   setMaxListeners(0, end.signal);
   const verdicts = Array.from({ length: 1_001 }, (_, at) => judge.authenticate(`${at}`, ['api']));
-  expect(await verdicts.at(-1)).toMatchObject({ why: expect.stringContaining('too many tokens') });
+  expect(await verdicts.at(-1)).toMatchObject({
+    why: expect.stringContaining('too many token reviews'),
+  });
   end.abort();
   await Promise.all(verdicts);
   silent.close();
