@@ -1,6 +1,6 @@
-// The tables, and their twin in memory (on disk: lmdb-backend.ts): sorted byte maps, named as etcd's buckets, changed only by
-// atomic commits. Invariant: when commit() resolves its writes are all on disk; after a kill none or all of them are.
-// Who fills them: write-buffer.ts. What the rows hold: revision.ts (keys of `key`), store/state/codec.ts (values).
+// The storage backend interface and its in-memory implementation. A backend is a set of sorted byte
+// maps, named after etcd's buckets, that change only through atomic commits. When commit()
+// resolves, all of its writes are on disk. After a crash, either all or none of them are.
 import { keyBytes, keyText, sortedMap, type SortedMap } from './sorted-map.js';
 
 export const tableNames = [
@@ -20,7 +20,7 @@ export type TableName = (typeof tableNames)[number];
 export interface TableWrite {
   readonly table: TableName;
   readonly key: Uint8Array;
-  /** Absent: remove the row. */
+  /** If absent, the key is deleted. */
   readonly value?: Uint8Array;
 }
 
@@ -30,40 +30,42 @@ export interface TableRow {
 }
 
 /**
- * The rows of one commit, as they were then, while later ones go on. Must be closed: until then the file keeps every page
- * of it, and grows with what is written instead.
+ * A consistent read-only view as of one commit. It must be closed, because the file cannot reuse
+ * its pages and keeps growing until then.
  */
 export interface TablesView {
   get(table: TableName, key: Uint8Array): Uint8Array | undefined;
-  /** Rows with key >= start, ascending. */
+  /** Iterates over the entries with key >= start, in ascending order. */
   scan(table: TableName, start?: Uint8Array): Iterable<TableRow>;
   close(): void;
 }
 
 export interface Tables {
-  /** True: nothing survives the process, so a commit costs nothing and may run at once. */
+  /** True if nothing is persisted, so commits are cheap and may run immediately. */
   readonly volatile: boolean;
   get(table: TableName, key: Uint8Array): Uint8Array | undefined;
-  /** Rows with key >= start, ascending; the table must not change while this is consumed. */
+  /**
+   * Iterates over the entries with key >= start. The bucket must not change during the iteration.
+   */
   scan(table: TableName, start?: Uint8Array): Iterable<TableRow>;
   commit(writes: readonly TableWrite[]): Promise<void>;
-  /** What the last finished commit left (or one that has finished meanwhile): the state after some entry. */
+  /** Returns a view as of the latest finished commit. */
   view(): TablesView;
-  /** Bytes taken on disk (or held in memory), free pages included. */
+  /** Returns the size on disk or in memory, including free pages. */
   fileBytes(): number;
-  /** Of these, what holds rows or their index. */
+  /** Returns the size of the pages that hold data. */
   bytesInUse(): number;
-  /** Gives free pages back to the system: rewrites the file. Commits wait meanwhile. Views stay valid. */
+  /** Rewrites the file without its free pages. Commits wait meanwhile, and views stay valid. */
   defragment(): Promise<void>;
   close(): Promise<void>;
 }
 
 function byName<T>(make: (name: TableName) => T): Readonly<Record<TableName, T>> {
-  // as: the entries are those of tableNames.
+  // Safe because there is an entry for every bucket name.
   return Object.fromEntries(tableNames.map((name) => [name, make(name)])) as Record<TableName, T>;
 }
 
-/** The twin for tests and --in-memory. */
+/** Returns an in-memory backend, for tests and --in-memory. */
 export function memoryTables(): Tables {
   return new MemoryTables();
 }
@@ -117,9 +119,9 @@ class MemoryTables implements Tables {
   }
 }
 
-/** A view of tables that are sorted maps. */
+/** Returns a view of buckets that are held in sorted maps. */
 export function viewOf(mapOf: (name: TableName) => SortedMap<Uint8Array>): TablesView {
-  // A clone shares its nodes with the original until one of the two changes them.
+  // Clones are copy-on-write.
   const maps = byName((name) => mapOf(name).clone());
   return {
     get: (table, key) => maps[table].get(keyText(key)),

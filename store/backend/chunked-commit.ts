@@ -1,15 +1,17 @@
-// A commit of so many writes that preparing it would hold the event loop for seconds goes to the tables in parts. The rows of
-// new revisions go ahead, under a mark that says from which revision on they do not count yet; the last part takes the mark
-// away, together with the applied index. So the invariant holds for who reads through wholeRows(): the tables are the state
-// after some entry. What a crash leaves of the rows ahead goes at the next start: a commit of fewer entries than they are from
-// would take the mark away, and make them count.
+// Splits a very large commit into chunks, because preparing it at once would block the event loop
+// for seconds. The entries of new revisions are written first, under a marker that names the first
+// uncommitted revision. The last chunk removes the marker and updates the applied index. Readers
+// that use committedEntries() therefore always see the state after some log entry.
+//
+// Entries left behind by a crash are deleted at the next start. Otherwise, a later commit of fewer
+// log entries would remove the marker and expose them.
 import { setImmediate } from 'node:timers';
 import { counterBytes } from './counter.js';
 import type { TableName, TableRow, Tables, TablesView, TableWrite } from './backend.js';
 
 const aheadKey = Buffer.from('revisionAhead');
 
-/** `revision`: the last one that is whole in the tables. */
+/** @param revision the last revision that is completely committed to the backend. */
 export async function commitInParts(
   tables: Tables,
   writes: readonly TableWrite[],
@@ -26,13 +28,13 @@ export async function commitInParts(
     if (part.length <= partMax && at < writes.length - 1) continue;
     await tables.commit(part);
     part = [{ ...mark, value }];
-    // Tables in memory do not wait for anything.
+    // Yield explicitly, because an in-memory backend commits without waiting.
     await new Promise(setImmediate);
   }
   return tables.commit([...last, mark]);
 }
 
-/** Before anything is written to tables that were there. */
+/** Deletes the entries of an interrupted chunked commit. Call it before writing to a backend. */
 export async function dropRowsAhead(tables: Tables, partMax = 5_000): Promise<void> {
   const first = tables.get('meta', aheadKey);
   if (!first) return;
@@ -48,13 +50,13 @@ export async function dropRowsAhead(tables: Tables, partMax = 5_000): Promise<vo
   await tables.commit([{ table: 'meta', key: aheadKey }]);
 }
 
-/** A key's new row: nothing refers to it yet. */
+/** A new entry of the `key` bucket can be written early, because nothing refers to it yet. */
 const mayGoAhead = ({ table, value }: TableWrite): boolean =>
   table === 'key' && value !== undefined;
 
 type Rows = Pick<TablesView, 'get' | 'scan'>;
 
-/** The rows without those that went ahead of their commit. */
+/** Hides the entries of a chunked commit that has not finished. */
 export function wholeRows(tables: Rows): Rows {
   const ahead = tables.get('meta', aheadKey);
   if (!ahead) return tables;
@@ -80,7 +82,7 @@ export function wholeView(view: TablesView): TablesView {
   };
 }
 
-/** The key of a key's row begins with its revision, as the mark is written. */
+/** Keys in the `key` bucket start with their revision, in the same encoding as the marker. */
 function isAhead(first: Uint8Array, table: TableName, key: Uint8Array): boolean {
   if (table === 'meta') return Buffer.compare(key, aheadKey) === 0;
   return table === 'key' && Buffer.compare(key.subarray(0, first.length), first) >= 0;

@@ -1,9 +1,9 @@
-// Counters in rows: eight bytes, big-endian, always a safe integer.
+// Encodes counters in the backend as 8 big-endian bytes. A counter is always a safe integer.
 import assert from 'node:assert/strict';
 
 const two32 = 0x1_0000_0000;
 
-/** An 8-byte big-endian counter: the consistent index and the term in the meta table. */
+/** Encodes a counter, such as the consistent index or the term in the `meta` bucket. */
 export function counterBytes(value: number): Uint8Array {
   const bytes = Buffer.allocUnsafe(8);
   bytes.writeUInt32BE(Math.floor(value / two32), 0);

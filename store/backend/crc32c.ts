@@ -1,11 +1,11 @@
-// CRC-32C (Castagnoli), as etcd hashes its keys with. Small and only for HashKV, so one table will do.
+// CRC-32C (Castagnoli), which etcd uses for its hashes. A single lookup table is fast enough here.
 let table: Uint32Array | undefined;
 
-/** Continues `crc` (0 to begin with) over `bytes`. */
+/** Updates `crc` with `bytes`. Start with 0. */
 export function crc32c(crc: number, bytes: Uint8Array): number {
   table ??= buildTable();
   let state = ~crc;
-  // An iterator over the bytes takes eight times as long.
+  // An iterator over the bytes is eight times slower than this loop.
   for (let at = 0; at < bytes.length; at++)
     state = (table[(state ^ (bytes[at] ?? 0)) & 0xff] ?? 0) ^ (state >>> 8);
   return ~state >>> 0;

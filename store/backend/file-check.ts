@@ -1,16 +1,17 @@
-// A look at the tables' file before LMDB maps it: LMDB trusts what it finds, and a file that was cut short (a copy that
-// did not finish, a full disk) ends the process with a signal and no word. Sound, not complete: a file that is refused is
-// damaged; one that passes has its two heads and the roots of its trees. Offsets are those of the LMDB inside npm's lmdb 3.
+// Checks the database file before LMDB maps it. LMDB trusts the file, so a truncated one (from an
+// interrupted copy or a full disk) kills the process with a signal and no message. A rejected file
+// is certainly damaged, but a file that passes is only known to have its two meta pages and its
+// tree roots. The offsets are those of the LMDB in version 3 of the `lmdb` npm package.
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 
 export class TablesDamaged extends Error {
   constructor(path: string, why: string) {
-    super(`${path} is damaged: ${why}; restore the data folder from a copy`);
-    this.name = 'TablesDamaged';
+    super(`${path} is damaged: ${why}; restore the data directory from a copy`);
+    this.name = 'BackendDamagedError';
   }
 }
 
-/** Pages 0 and 1 are the two heads, written in turns; the one with the later transaction counts. */
+/** Pages 0 and 1 are meta pages that are written alternately. The later transaction wins. */
 const headBytes = 160;
 const offset = {
   magic: 24,
@@ -23,7 +24,7 @@ const offset = {
 const magic = 0xbeefc0de;
 const version = 2;
 const noPage = 0xffff_ffff_ffff_ffffn;
-/** Where the offsets hold: 64-bit, little-endian. */
+/** The offsets are valid only on these 64-bit little-endian architectures. */
 const knownMachines: readonly string[] = ['x64', 'arm64'];
 
 interface Head {
@@ -31,7 +32,7 @@ interface Head {
   readonly roots: readonly bigint[];
 }
 
-/** Throws TablesDamaged. A missing or empty file is a new one. */
+/** Throws BackendDamagedError if the file is damaged. A missing or empty file is a new database. */
 export function checkTablesFile(path: string): void {
   if (!knownMachines.includes(process.arch) || !existsSync(path)) return;
   const file = openSync(path, 'r');
@@ -48,7 +49,7 @@ function checkHeads(path: string, file: number, size: number): void {
   const pageBytes = first?.getUint32(offset.pageBytes, true) ?? 0;
   const second = pageBytes === 0 ? undefined : readHead(file, pageBytes);
   if (first === undefined || second === undefined) {
-    throw new TablesDamaged(path, 'it does not begin as a store does');
+    throw new TablesDamaged(path, 'it has no valid LMDB meta pages');
   }
   const heads = [headOf(first), headOf(second)].sort((a, b) =>
     a.transaction < b.transaction ? 1 : -1,
@@ -56,12 +57,12 @@ function checkHeads(path: string, file: number, size: number): void {
   for (const page of heads[0]?.roots ?? []) {
     const end = Number(page + 1n) * pageBytes;
     if (page !== noPage && end > size) {
-      throw new TablesDamaged(path, `it has ${size} bytes where at least ${end} belong`);
+      throw new TablesDamaged(path, `it has ${size} bytes, expected at least ${end}`);
     }
   }
 }
 
-/** Undefined when there is none. */
+/** Returns undefined if there is no valid meta page at `position`. */
 function readHead(file: number, position: number): DataView | undefined {
   const bytes = new Uint8Array(headBytes);
   if (readSync(file, bytes, 0, headBytes, position) < headBytes) return undefined;

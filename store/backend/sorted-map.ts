@@ -1,5 +1,5 @@
-// A map in key order, and the form keys take inside: latin1 text, one character a byte. Comparing two such texts
-// compares the bytes, and V8 keeps them at one byte a character.
+// A sorted map, and the internal representation of keys: latin1 strings with one character per
+// byte. Comparing such strings compares the bytes, and V8 stores them at one byte per character.
 import sortedBtree from 'sorted-btree';
 
 export type SortedMap<V> = InstanceType<typeof sortedBtree.default<string, V>>;
@@ -8,7 +8,7 @@ export function sortedMap<V>(): SortedMap<V> {
   return new sortedBtree.default<string, V>(undefined, compareText, nodeKeysMax);
 }
 
-/** 64 measured best of 16…256 for inserts and lookups of 100k registry keys. */
+/** Of the sizes from 16 to 256, 64 was fastest for inserts and lookups of 100,000 registry keys. */
 const nodeKeysMax = 64;
 
 export function compareText(a: string, b: string): number {
@@ -25,16 +25,16 @@ export function keyBytes(text: string): Uint8Array {
   return Buffer.from(text, 'latin1');
 }
 
-/** A range of keys as text: start <= k < end; no end = every key from start on. */
+/** The keys k with start <= k < end. An undefined `end` is unbounded. */
 export interface TextRange {
   readonly start: string;
   readonly end: string | undefined;
 }
 
-/** `key` alone when there is no end; an end of one zero byte is etcd's "everything from key on". */
+/** Converts an etcd key range. No end means `key` alone, and a single zero byte means unbounded. */
 export function textRange(key: Uint8Array, end: Uint8Array | undefined): TextRange {
   const start = keyText(key);
-  // The smallest text above `start` ends the range that holds just `start`.
+  // The smallest string above `start` ends the range that contains only `start`.
   if (end === undefined || end.length === 0) return { start, end: `${start}\0` };
   return { start, end: end.length === 1 && end[0] === 0 ? undefined : keyText(end) };
 }

@@ -1,7 +1,7 @@
-// The write buffer between apply and the tables: collects rows and commits them in the background, one atomic commit
-// at a time, each with the applied index and term of the last whole entry in it. Invariant: what the tables hold is
-// always the state after some entry; `durableIndex` says which. A failed commit is final (the disk lies): it is kept
-// and thrown at every later use.
+// Buffers applied writes and commits them to the backend in the background, one atomic commit at a
+// time. Each commit includes the index and term of its last fully applied log entry, so the backend
+// always holds the state after some entry. A failed commit is permanent, because the disk can no
+// longer be trusted: every later use throws its error.
 import assert from 'node:assert/strict';
 import type { Clock } from '../../runtime/clock.js';
 import { commitFailure } from './commit-failure.js';
@@ -18,7 +18,7 @@ export interface AppliedMark {
 export interface FlushLimits {
   readonly intervalMs: number;
   readonly opsMax: number;
-  /** More than this are prepared in several turns (chunked-commit.ts). */
+  /** Commits with more writes than this are split into chunks. See chunked-commit.ts. */
   readonly partOpsMax: number;
 }
 
@@ -37,7 +37,7 @@ export class WriteBuffer {
   readonly #limits: FlushLimits;
   readonly #onCommit: (mark: AppliedMark, seconds: number) => void;
   #writes: TableWrite[] = [];
-  /** So many of them belong to whole entries: only those may be committed. */
+  /** The number of buffered writes that belong to fully applied entries and can be committed. */
   #wholeCount = 0;
   #isEntryOpen = false;
   #wholeWaiters: (() => void)[] = [];
@@ -72,17 +72,17 @@ export class WriteBuffer {
     return this.#committed;
   }
 
-  /** Writes not handed to the tables yet. */
+  /** The number of writes not yet passed to the backend. */
   get pendingOps(): number {
     return this.#writes.length;
   }
 
-  /** Of the rows held in memory until they are on disk, those being written now included. */
+  /** The size of the writes that are not yet on disk, including those being committed. */
   get pendingBytes(): number {
     return this.#waitingBytes + this.#inFlightBytes;
   }
 
-  /** An entry begins, which may take several turns: none of its writes is committed before mark(). */
+  /** Starts a log entry. None of its writes are committed until mark() is called. */
   begin(): void {
     this.#wholeCount = this.#writes.length;
     this.#isEntryOpen = true;
@@ -101,7 +101,9 @@ export class WriteBuffer {
     this.#waitingBytes += sizeOf(row);
   }
 
-  /** Nothing more is to be written: other tables take over. What waits is dropped; a commit under way goes on. */
+  /**
+   * Discards buffered writes because a snapshot replaces the backend. A running commit continues.
+   */
   abandon(): void {
     this.#isAbandoned = true;
     this.#cancelTimer?.();
@@ -112,14 +114,14 @@ export class WriteBuffer {
     this.#endEntry();
   }
 
-  /** The entry that is being applied, if one is, will not be finished. */
+  /** Discards the writes of a partially applied entry, if there is one. */
   dropOpen(): void {
     if (!this.#isEntryOpen) return;
     this.#writes.length = this.#wholeCount;
     this.#endEntry();
   }
 
-  /** Resolves when no entry is half applied. */
+  /** Resolves when no entry is partially applied. */
   whole(): Promise<void> {
     if (!this.#isEntryOpen) return Promise.resolve();
     return new Promise((resolve) => this.#wholeWaiters.push(resolve));
@@ -130,12 +132,12 @@ export class WriteBuffer {
     for (const resolve of this.#wholeWaiters.splice(0)) resolve();
   }
 
-  /** Resolves when no commit is under way. */
+  /** Resolves when no commit is in progress. */
   async idle(): Promise<void> {
     await this.#inFlight;
   }
 
-  /** An entry has been applied wholly: its writes may be committed from now on. */
+  /** Records that an entry is fully applied, so its writes can be committed. */
   mark(applied: AppliedMark): void {
     this.throwIfFailed();
     this.#applied = applied;
@@ -148,7 +150,7 @@ export class WriteBuffer {
     if (this.#failure) throw commitFailure(this.#failure.error);
   }
 
-  /** Background work (compaction) has queued writes between entries. */
+  /** Schedules a commit for writes that background work, such as compaction, has buffered. */
   touch(): void {
     if (!this.#isEntryOpen) this.#wholeCount = this.#writes.length;
     this.#schedule();
@@ -157,7 +159,7 @@ export class WriteBuffer {
   /** Resolves when everything marked before the call is on disk. */
   async flush(): Promise<void> {
     if (this.#inFlight) await this.#inFlight;
-    // A commit that started since then took along all that was waiting.
+    // A commit that started in the meantime includes all writes that were waiting.
     if (this.#inFlight) await this.#inFlight;
     else if (!this.#failure && !this.#isAbandoned && this.#isDirty) await this.#commit();
     this.throwIfFailed();

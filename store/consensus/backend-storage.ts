@@ -1,24 +1,24 @@
-// TablesHome: where a member's tables are, and how a snapshot from the leader takes their place. At any time there is one
-// current set and at most one sealed set beside it: complete, durable, named by the log index it holds the state of.
-// Which of the two counts after a crash is decided by the log (snapshot/receiver.ts), not here.
+// Locates a member's backend and replaces it with snapshots from the leader. There is always one
+// current backend, and at most one sealed backend: a complete, durable snapshot that is named by
+// its log index. The WAL decides which one is used after a crash; see snapshot/receiver.ts.
 import { memoryTables, type Tables } from '../backend/backend.js';
 
 export interface TablesHome {
-  /** The current set, empty at first. */
+  /** Opens the current backend, which is initially empty. */
   open(): Promise<Tables>;
-  /** An empty set to be filled beside the current one. What was staged or sealed before is dropped. */
+  /** Creates an empty staging backend, discarding any earlier staged or sealed one. */
   stage(): Promise<Tables>;
-  /** Closes the staged set and makes it durable as the sealed one: wholly or not at all. */
+  /** Closes the staging backend and atomically makes it the sealed one. */
   seal(index: number): Promise<void>;
-  /** Index of the sealed set. */
+  /** Returns the log index of the sealed backend, if there is one. */
   sealedIndex(): number | undefined;
-  /** The sealed set becomes the current one, durably, and is opened. The old set may still be open; its user closes it. */
+  /** Durably makes the sealed backend current, and opens it. The caller closes the old one. */
   adopt(): Promise<Tables>;
-  /** Drops what is staged or sealed. */
+  /** Deletes any staged or sealed backend. */
   discard(): Promise<void>;
 }
 
-/** In memory; `first` is the current set at the start. */
+/** Returns in-memory storage whose current backend is `initial`. */
 export function memoryTablesHome(first: Tables = memoryTables()): TablesHome {
   let current = first;
   let staged: Tables | undefined;
@@ -36,7 +36,8 @@ export function memoryTablesHome(first: Tables = memoryTables()): TablesHome {
     },
     sealedIndex: () => sealedIndex,
     adopt() {
-      if (!staged || sealedIndex === undefined) throw new Error('no tables are sealed');
+      if (!staged || sealedIndex === undefined)
+        throw new Error('there is no sealed snapshot to adopt');
       current = staged;
       staged = undefined;
       sealedIndex = undefined;

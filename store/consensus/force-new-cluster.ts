@@ -1,24 +1,25 @@
-// What etcd calls --force-new-cluster: the survivor of a cluster that lost its majority for good goes on alone, with all it
-// has. It commits its whole log by itself, and behind that the removal of everybody else. What others had acknowledged and
-// this member never heard of is lost; what it has may hold writes that nobody acknowledged: etcd drops those that it does
-// not know to be committed, but among them may be some that were.
+// Implements etcd's --force-new-cluster, which lets the survivor of a permanent quorum loss
+// continue as a single-member cluster. It commits its entire log, followed by the removal of all
+// other members. Acknowledged writes that never reached this member are lost, and unacknowledged
+// ones may be kept. etcd instead drops entries that it does not know to be committed, although some
+// of them may have been acknowledged.
 import { changeMembership, decodeConfChange, encodeConfChange } from './raft/membership.js';
 import type { ConfChange, Entry, Membership } from './raft/message.js';
 import type { RaftLog } from './wal/wal.js';
 
-/** Changes nothing when it is alone already. Throws when the log knows no cluster that it belongs to. */
+/** Does nothing if this member is already the only one. Throws if the WAL has no membership. */
 export async function stayAlone(log: RaftLog): Promise<void> {
   const own = log.identity.memberId;
   const membership = lastMembership(log);
   if (membership.voters.length + membership.learners.length === 0)
     throw new Error(
-      '--force-new-cluster: this member has joined a cluster and heard nothing of it yet',
+      '--force-new-cluster: this member has joined a cluster but has not received its membership yet',
     );
   const none = new Uint8Array(0);
   const changes: ConfChange[] = [...membership.voters, ...membership.learners]
     .filter((id) => id !== own)
     .map((member) => ({ type: 'remove', member, context: none }));
-  // First, as somebody must vote; nothing new where it votes already.
+  // Make this member a voter first, because the last voter cannot be removed.
   changes.unshift({ type: 'add-voter', member: own, context: none });
   if (changes.length === 1 && membership.voters.includes(own)) return;
   const { term, vote } = log.hardState;
@@ -32,7 +33,7 @@ export async function stayAlone(log: RaftLog): Promise<void> {
   await log.save({ hardState: { term, vote, commit: first + entries.length - 1 }, entries });
 }
 
-/** As of the end of the log. */
+/** Returns the membership as of the last log entry. */
 function lastMembership(log: RaftLog): Membership {
   return log
     .entries(log.firstIndex, log.lastIndex + 1, Infinity)

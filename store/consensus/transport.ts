@@ -1,6 +1,9 @@
-// Transport: how members reach one another. peers.ts is the real one (gRPC); tests and the simulation bring their own.
-// Promises: what arrives was sent, whole and unchanged, by the member it names; nothing else. Raft messages and snapshots
-// may be lost, doubled, late or out of order. A forwarded batch and a question reach the other side at most once.
+// The interface through which members communicate. peers/peers.ts implements it over gRPC; tests
+// and the simulation have their own implementations.
+//
+// Anything delivered is complete, unmodified and from the member that it names. Raft messages and
+// snapshots may be lost, duplicated, delayed or reordered. Forwarded batches and peer requests are
+// delivered at most once.
 import type { MemberId, Message } from './raft/message.js';
 import type { LogIdentity } from './wal/record.js';
 import type { PeerReply, PeerRequest } from './peer-request.js';
@@ -8,63 +11,66 @@ import type { PeerReply, PeerRequest } from './peer-request.js';
 export type SnapshotMessage = Message & { readonly type: 'snapshot' };
 
 /**
- * What became of a forwarded batch. 'accepted': it is in the leader's log, not yet committed. 'not-leader', 'backlog-full',
- * 'not-sent': it is in nobody's log and may be sent again. A rejected promise leaves it open.
+ * The outcome of forwarding a batch. 'accepted' means that it is in the leader's log, but not yet
+ * committed. Any other value means that it is in no log and can be resent. If the promise rejects,
+ * the outcome is unknown.
  */
 export type ForwardOutcome = 'accepted' | 'not-leader' | 'backlog-full' | 'not-sent';
 
 export interface Peer {
   readonly id: MemberId;
   readonly urls: readonly string[];
-  /** It has been up before: when it comes with an empty log, it has lost its data. */
+  /** True if the peer has run before, so an empty log means that it has lost its data. */
   readonly isStarted?: boolean;
 }
 
 export interface Transport {
-  /** Called once, before anything else: from now on what arrives goes to `handlers`. Rejects when it cannot listen. */
+  /** Starts delivering to `handlers`. Call it once, before sending. Rejects if it cannot listen. */
   start(self: LogIdentity, handlers: TransportHandlers): Promise<void>;
-  /** Everybody but this member, replacing what was said before. `removed`: these are told that they are out. */
+  /** Replaces the list of other members. Calls from `removed` members are rejected as such. */
   setPeers(peers: readonly Peer[], removed: readonly MemberId[]): void;
-  /** Never waits or throws. What is known to be lost is told by handlers.unreachable. */
+  /** Never blocks or throws. Known losses are reported through `handlers.unreachable`. */
   send(messages: readonly Message[]): void;
-  /** To be taken by `leader` as the leader of `term`, or not at all, if `keepsTerm` says so. */
+  /** Forwards a batch. If `supportsTermCheck(leader)`, the leader accepts it only in `term`. */
   forward(leader: MemberId, payload: Uint8Array, term: number): Promise<ForwardOutcome>;
-  /** False: a build that takes forwarded batches whenever it leads, or nobody is connected. */
+  /** False if the member is not connected, or runs a build that accepts batches in any term. */
   keepsTerm(member: MemberId): boolean;
   /**
-   * Resolves when the other side has installed it (handlers.snapshot resolved there). Rejects on any failure, also when
-   * `chunks` throws. Pulls the next chunk only when there is room; ends the iteration early when it fails.
+   * Resolves when the peer has installed the snapshot. Rejects on any failure, including an error
+   * from `chunks`. Reads chunks with backpressure, and ends the iteration early on failure.
    */
   sendSnapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  /** Errors: whatever StoreError the other side threw; 'timeout' when it gave no answer in `timeoutMs`. */
+  /** @throws the peer's StoreError, or 'timeout' if it does not respond within `timeoutMs`. */
   ask(member: MemberId, request: PeerRequest, timeoutMs: number): Promise<PeerReply>;
-  /** As ask, of whoever listens there: before this process has an identity (before start). */
+  /** Like `request`, but addressed by URL. It works before start(), without a member ID. */
   askUrl(url: string, request: PeerRequest, timeoutMs: number): Promise<PeerReply>;
-  /** On clock.monotonic(): since when messages reach `member`; undefined: they do not now. */
+  /**
+   * Returns the monotonic time since which `member` has been reachable, or undefined if it is not.
+   */
   activeSince(member: MemberId): number | undefined;
-  /** Nothing is sent or handed over any more when it resolves. */
+  /** Once this resolves, nothing more is sent or delivered. */
   stop(): Promise<void>;
 }
 
 export interface TransportHandlers {
   messages(messages: readonly Message[]): void;
-  /** `term`: see Transport.forward; undefined: from a build that does not tell. */
+  /** See `Transport.forward`. `term` is undefined if the sender is an older build. */
   forwarded(payload: Uint8Array, term: number | undefined): ForwardOutcome;
-  /** Resolves when the snapshot is installed. Rejects when it is not wanted, incomplete or damaged. */
+  /** Resolves when the snapshot is installed. Rejects if it is not needed, truncated or corrupt. */
   snapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  /** Throws StoreError. `from` is undefined for askUrl. */
+  /** Handles a peer request and may throw StoreError. `from` is undefined for `requestUrl`. */
   ask(request: PeerRequest, from: MemberId | undefined): Promise<PeerReply>;
-  /** A message to `member` was lost. */
+  /** Called when a message to `member` was lost. */
   unreachable(member: MemberId): void;
-  /** Another member says that this one was removed from the cluster. */
+  /** Called when a peer reports that this member was removed from the cluster. */
   removed(): void;
-  /** Does the log here hold nothing but its beginning? The others are told, as long as it is so. */
+  /** Returns true while the log has only its initial state. This is announced to peers. */
   isEmpty(): boolean;
-  /** Another member knows this one from before, and takes nothing from it. */
+  /** Called when a peer rejects this member because it has run before but now has an empty log. */
   lostData(): void;
 }
 
-/** For a member that is alone and stays so: nobody can be reached, nothing arrives. */
+/** The transport of a standalone member. It sends and receives nothing. */
 export const noTransport: Transport = {
   start: () => Promise.resolve(),
   setPeers: () => undefined,

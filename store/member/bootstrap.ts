@@ -1,7 +1,7 @@
-// Bootstrap: how a member without data begins: as one of the founders of a new cluster, or as one that was added to a
-// running cluster. Rules and words are etcd's: the flags of all founders must agree, as ids are derived from them; who
-// joins is told its id by the others; and who lost its data may not come back as the member it was, since it would have
-// forgotten its votes (etcd: "has already been bootstrapped").
+// Bootstraps a member that has no data, either as an initial member of a new cluster or by joining
+// a running one. The rules and messages follow etcd. All initial members need the same flags,
+// because IDs are derived from them. A joining member learns its ID from its peers. A member that
+// lost its data cannot return under its old ID, because it has lost its votes.
 import { StoreError } from '../errors.js';
 import { hasStarted, memberRow } from '../state/members.js';
 import type { MemberInfo } from '../member-api.js';
@@ -10,7 +10,7 @@ import type { ReplicaStart } from '../consensus/replica-deps.js';
 import type { Transport } from '../consensus/transport.js';
 import type { MemberSettings } from './options.js';
 
-/** What the flags say does not fit, or not with what the other members say. */
+/** The cluster flags are inconsistent with each other or with what the peers report. */
 export class BootstrapError extends Error {
   constructor(message: string) {
     super(message);
@@ -22,10 +22,13 @@ export type BootstrapPlan = Required<
   Pick<MemberSettings, 'name' | 'peerUrls' | 'initialCluster' | 'clusterToken'>
 >;
 
-/** As etcd's. One that does not even answer the call for a connection is given up much sooner (consensus/peers/connection.ts). */
+/** The same as in etcd. A peer that does not complete the handshake times out much sooner. */
 const askTimeoutMs = 10_000;
 
-/** Errors: BootstrapError. Asks the other members, when there are any, whether this one has been here before. */
+/**
+ * Bootstraps a new cluster, after checking with any running peers that this member is new.
+ * @throws BootstrapError
+ */
 export async function foundCluster(
   plan: BootstrapPlan,
   transport: Transport,
@@ -44,11 +47,11 @@ export async function foundCluster(
     others.flatMap(({ peerUrls }) => peerUrls).map((url) => membersAt(transport, url)),
   );
   for (const answer of known) {
-    if (answer.status === 'rejected') continue; // not started yet, like this one
+    if (answer.status === 'rejected') continue; // That peer has not started yet.
     const own = answer.value.members.find(({ id }) => id === self.id);
     if (own && hasStarted(own))
       throw new BootstrapError(
-        `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it anew`,
+        `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it again`,
       );
   }
   return {
@@ -59,7 +62,10 @@ export async function foundCluster(
   };
 }
 
-/** Errors: BootstrapError. The others must have added this one already (`member add`). */
+/**
+ * Joins a running cluster, to which this member must have been added with `member add`.
+ * @throws BootstrapError
+ */
 export async function joinCluster(
   plan: BootstrapPlan,
   transport: Transport,
@@ -69,12 +75,15 @@ export async function joinCluster(
   const self = matchMembers(plan, members);
   if (self.name !== '')
     throw new BootstrapError(
-      `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it anew`,
+      `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it again`,
     );
   return { start: { type: 'join', identity: { memberId: self.id, clusterId } }, members };
 }
 
-/** What the first of the others says that answers. Errors: BootstrapError. */
+/**
+ * Returns the member list from the first peer that has one.
+ * @throws BootstrapError if no peer does.
+ */
 export async function membersAmong(
   plan: BootstrapPlan,
   transport: Transport,
@@ -86,7 +95,7 @@ export async function membersAmong(
   for (const url of otherUrls) {
     try {
       const answer = await membersAt(transport, url);
-      // One that has joined itself and knows nobody yet has nothing to say.
+      // A peer that is still joining has an empty member list.
       if (answer.members.length > 0) return answer;
     } catch (error) {
       reasons.push(`${url}: ${String(error)}`);
@@ -97,7 +106,7 @@ export async function membersAmong(
   );
 }
 
-/** A member that has data, or none to ask: its log says who it is. */
+/** Returns a placeholder start for a member that has a WAL, which determines its real identity. */
 export function resume(plan: BootstrapPlan): ReplicaStart {
   const memberId = memberIdOf(plan.peerUrls, plan.clusterToken);
   const voters = [memberId];
@@ -114,7 +123,7 @@ async function membersAt(
   return answer;
 }
 
-/** etcd's checks of the flags, in its order. */
+/** Validates the flags in the same order as etcd. */
 function checkPlan({ name, peerUrls, initialCluster }: BootstrapPlan): void {
   const own = initialCluster.get(name);
   if (!own)
@@ -132,7 +141,7 @@ function checkPlan({ name, peerUrls, initialCluster }: BootstrapPlan): void {
     );
 }
 
-/** The member this one is: by its URLs. Both sides must tell of the same members. */
+/** Checks that the flags and the cluster list the same members, and finds this one by its URLs. */
 function matchMembers(plan: BootstrapPlan, members: readonly MemberInfo[]): MemberInfo {
   if (members.length !== plan.initialCluster.size)
     throw new BootstrapError(

@@ -1,31 +1,33 @@
-// What happens to a cluster, as one of its members sees it: for logs that people read.
+// Cluster events as observed by one member, for the operator's log.
 import type { MemberInfo } from '../member-api.js';
 
-/** Who tells. */
+/** Identifies the member that reports an event. */
 export interface ClusterIdentity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
 }
 
 export type ClusterEvent =
-  /** It has started, and a majority cannot be reached yet. */
+  /** The member has started but cannot reach a quorum yet. */
   | { readonly type: 'waiting'; readonly unreachable: readonly MemberInfo[] }
   | { readonly type: 'elected'; readonly leader: MemberInfo; readonly term: number }
   | { readonly type: 'leader-lost'; readonly leader: MemberInfo; readonly term: number }
-  /** There is no leader, and too few members can be reached to elect one. */
+  /** There is no leader, and too few members are reachable to elect one. */
   | { readonly type: 'no-majority'; readonly unreachable: readonly MemberInfo[] }
-  /** `other`: to whom it went, or from whom it came; `index`: of the log. */
+  /** `other` is the recipient or the sender, and `index` is the snapshot's log index. */
   | {
       readonly type: 'snapshot-sent' | 'snapshot-received';
       readonly other: MemberInfo;
       readonly index: number;
       readonly bytes: number;
     }
-  /** One came, and could not be kept. It will be sent again, until then the member is behind. */
+  /**
+   * A received snapshot could not be stored. The member stays behind until the leader resends it.
+   */
   | { readonly type: 'snapshot-failed'; readonly other: MemberInfo; readonly why: string }
   | {
       readonly type: 'member-added' | 'member-removed' | 'member-promoted';
       readonly member: MemberInfo;
     }
-  /** The rows of history up to `revision` are gone. */
+  /** Compaction has removed the history before `revision`. */
   | { readonly type: 'compacted'; readonly revision: number };

@@ -1,5 +1,5 @@
-// ClusterLife: tells what happens to the cluster (cluster-events.ts). It only looks: at every change of leader or role, and
-// once a second for what changes without one. Each outage is told once, and again when others cannot be reached.
+// Observes the cluster and emits ClusterEvents. It checks on every change of leader or role, and
+// once a second. An outage is reported once, and again if the set of unreachable members changes.
 import type { Clock } from '../../runtime/clock.js';
 import type { MemberInfo } from '../member-api.js';
 import type { MemberId } from '../consensus/raft/message.js';
@@ -16,12 +16,12 @@ export interface ClusterLifeParts {
 }
 
 const lookMs = 1_000;
-/** An election takes a while; one that goes well is no outage. */
+/** An election that finishes within this time is not reported as an outage. */
 const leaderlessMs = 1_000;
 
 export class ClusterLife implements TransportObserver {
   readonly #parts: ClusterLifeParts;
-  /** All that were seen: one that left still has a name. */
+  /** Every member seen so far, so that removed members can still be named. */
   readonly #known = new Map<MemberId, MemberInfo>();
   #members: readonly MemberInfo[];
   #leader: { readonly id: MemberId; readonly term: number } | undefined;
@@ -83,7 +83,7 @@ export class ClusterLife implements TransportObserver {
     const now = this.#parts.replica.machine.members.list();
     this.#members = now;
     for (const member of now) this.#known.set(member.id, member);
-    // One that joins learns who is there: nobody was added.
+    // A joining member's first member list does not mean that members were added.
     if (before.length === 0) return;
     const { tell } = this.#parts;
     for (const member of now) {
@@ -99,7 +99,7 @@ export class ClusterLife implements TransportObserver {
     const { replica, clock, tell } = this.#parts;
     const { leader: id, term } = replica;
     const before = this.#leader;
-    // One that joins hears of a leader before it knows who that is.
+    // A joining member learns the leader's ID before it has the member list.
     if (this.#members.length === 0) return;
     if (replica.hasLeader) {
       if (before?.id === id && before.term === term) return;
@@ -135,7 +135,7 @@ export class ClusterLife implements TransportObserver {
     const revision = machine.compactRevision;
     if (revision <= this.#compactedTo) return;
     this.#compactedTo = revision;
-    // A snapshot brought it.
+    // The compaction came with a snapshot and was not performed here.
     if (this.#isReceiving) return;
     void machine.compactionDone().then(() => {
       if (this.#compactedTo === revision) this.#parts.tell({ type: 'compacted', revision });
@@ -148,7 +148,7 @@ export class ClusterLife implements TransportObserver {
   }
 }
 
-/** Voters that no message reaches now. */
+/** Returns the voters that are currently unreachable. */
 export function unreachableOf(replica: Replica, transport: Transport): readonly MemberId[] {
   return replica.membership.voters.filter(
     (id) => id !== replica.identity.memberId && transport.activeSince(id) === undefined,

@@ -1,4 +1,4 @@
-// Cluster: etcd's Cluster API on one member. Whichever member is asked, the leader decides (leader/membership-changes.ts).
+// Implements etcd's Cluster API on one member. Membership changes are forwarded to the leader.
 import type { Caller, ClusterAdmin, MemberInfo } from '../member-api.js';
 import type { PeerReply, PeerRequest } from '../consensus/peer-request.js';
 import { checkedPeerUrls } from './peer-urls.js';
@@ -32,7 +32,7 @@ export class Cluster implements ClusterAdmin {
       caller,
     );
     const member = members.find(({ id }) => id === added);
-    if (!member) throw new Error('the leader told no new member');
+    if (!member) throw new Error("the leader's response did not include the added member");
     return { member, members };
   }
 

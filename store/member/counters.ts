@@ -1,9 +1,9 @@
-// What a member counts as it happens; the rest of its metrics is asked for when the page is (metrics.ts).
+// The metrics that a member updates as events happen. metrics.ts computes the rest at scrape time.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import { diskSecondsBounds, Histogram, metric, type MetricFamily } from '../../runtime/metrics.js';
 
-/** A proposal that ends so was not decided, or never made. */
+/** Errors that mean that a proposal was never submitted, or that its outcome is unknown. */
 const failures: readonly StoreErrorCode[] = [
   ...(['timeout', 'timeout-leader-lost', 'stopped', 'too-many-requests', 'no-leader'] as const),
 ];
@@ -47,7 +47,7 @@ export class MemberCounts {
     }
   }
 
-  /** A new leader counts, the loss of one does not. */
+  /** Counts the election of a new leader, but not the loss of one. */
   leaderIs(leader: bigint): void {
     if (leader === this.#leader || leader === 0n) return;
     this.#leader = leader;

@@ -1,5 +1,5 @@
-// A transport with obstacles in its way: a cut cable loses everything in both directions, as a real one does; answers of followers
-// may be parked, and come when they are let go.
+// A Transport decorator for fault injection. A partition drops all traffic in both directions.
+// Followers' append acknowledgements can also be held back and released later.
 import type { MemberId, Message } from '../consensus/raft/message.js';
 import type { Transport, TransportHandlers } from '../consensus/transport.js';
 import { StoreError } from '../errors.js';
@@ -35,7 +35,7 @@ export function obstructedTransport(transport: Transport, obstacles: Obstacles):
 }
 
 function obstructedHandlers(handlers: TransportHandlers, obstacles: Obstacles): TransportHandlers {
-  /** The latest of each member says all that the earlier ones did. */
+  /** The latest held acknowledgement of each follower, which supersedes its earlier ones. */
   const parked = new Map<MemberId, Message>();
   obstacles.listen({
     changed() {

@@ -1,4 +1,5 @@
-// Maintenance of one member: its condition, its alarms, its file, its hashes.
+// Implements etcd's Maintenance API on one member: status, alarms, defragmentation, hashes and
+// snapshots.
 import { writeBackup } from '../backup/write-backup.js';
 import { StoreError } from '../errors.js';
 import type {
@@ -19,7 +20,7 @@ export class Maintenance implements NodeMaintenance {
     this.#parts = parts;
   }
 
-  // Async so that a StoreError becomes a rejection, as the interface says.
+  // This is async so that a StoreError becomes a rejection, as the interface requires.
   // eslint-disable-next-line @typescript-eslint/require-await -- see above
   async status(caller?: Caller): Promise<NodeStatus> {
     const { machine, replica, options } = this.#parts;
@@ -39,7 +40,7 @@ export class Maintenance implements NodeMaintenance {
     };
   }
 
-  /** With all that were acknowledged before, on whichever member. */
+  /** A linearizable read, so it includes alarms that any member has acknowledged. */
   async alarms(caller?: Caller): Promise<readonly NodeAlarm[]> {
     const { machine, replica } = this.#parts;
     refuseAsLearner(this.#parts);
@@ -70,7 +71,7 @@ export class Maintenance implements NodeMaintenance {
     return machine.hash();
   }
 
-  /** As etcd's, of what this member has applied: a quorum is not asked. */
+  /** As in etcd, this hashes the locally applied state without contacting a quorum. */
   async hashKv(revision: number, caller?: Caller): Promise<KeyHashAnswer> {
     const { machine } = this.#parts;
     refuseAsLearner(this.#parts);
@@ -78,7 +79,7 @@ export class Maintenance implements NodeMaintenance {
     return machine.reader.hashKv(revision);
   }
 
-  /** A learner may be asked, too. */
+  /** This is also allowed on a learner. */
   async snapshot(caller?: Caller): Promise<NodeSnapshot> {
     const { machine, options } = this.#parts;
     machine.auth.checkAdmin(caller);
@@ -101,6 +102,6 @@ export class Maintenance implements NodeMaintenance {
 
 const alarmOf = ({ member, alarm }: AlarmRow): NodeAlarm => ({ memberId: member, alarm });
 
-/** As protobuf's text form prints an AlarmMember, with the blank at its end. */
+/** Formats an AlarmMember in protobuf text format, including the trailing space. */
 const alarmText = ({ member, alarm }: AlarmRow): string =>
   `memberID:${member.toString()} alarm:${alarm.toUpperCase()} `;

@@ -1,4 +1,4 @@
-// Authentication as this member offers it: store/auth over this member's log and state.
+// Connects the auth API in store/auth to this member's Raft log and state machine.
 import { randomInt } from 'node:crypto';
 import { MemberAuth } from '../auth/admin.js';
 import { bcryptCostDefault, checkBcryptCost } from '../auth/passwords.js';
@@ -6,7 +6,7 @@ import { parseTokenOption } from '../auth/token-option.js';
 import type { AuthAdmin } from '../member-api.js';
 import type { SharedParts } from './member-deps.js';
 
-/** Throws Error that says which option is wrong, or what its files say. */
+/** @throws Error if an auth option or a key file is invalid. */
 export function openAuth(parts: SharedParts): AuthAdmin {
   const { machine, replica, writer, clock, options } = parts;
   return new MemberAuth({

@@ -1,4 +1,4 @@
-// What the sides of a member share: its data, its cluster, maintenance, authentication, and what it does as the leader.
+// The dependencies shared by a member's KV, Cluster, Maintenance, Auth and leader components.
 import type { Clock } from '../../runtime/clock.js';
 import type { PeerReply, PeerRequest } from '../consensus/peer-request.js';
 import type { Replica } from '../consensus/replica.js';
@@ -12,7 +12,7 @@ import type { Writer } from './proposer.js';
 export interface SharedParts {
   readonly options: MemberSettings;
   readonly replica: Replica;
-  /** The replica's. */
+  /** The same as `replica.machine`. */
   readonly machine: StateMachine;
   readonly transport: Transport;
   readonly writer: Writer;
@@ -22,11 +22,11 @@ export interface SharedParts {
 }
 
 export interface MemberParts extends SharedParts {
-  /** Errors: those of the answer; 'timeout' when no leader answers; 'stopped'. */
+  /** @throws the leader's StoreError, 'timeout' if no leader responds, or 'stopped'. */
   readonly askLeader: (request: PeerRequest) => Promise<PeerReply>;
 }
 
-/** A learner answers for nobody but itself: reads of local state, and its status. */
+/** A learner serves only serializable reads, status and snapshots. */
 export function refuseAsLearner({ replica }: Pick<SharedParts, 'replica'>): void {
   if (replica.isLearner) throw new StoreError('learner-unsupported');
 }

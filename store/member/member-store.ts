@@ -1,6 +1,7 @@
-// MemberStore: etcd's data and leases as one caller may use them, on this member. Writes go through the log; reads are
-// answered from the state here once it is known to hold every write acknowledged before (ReadIndex). What the caller may
-// is asked at apply, and for reads in the turn of the read, so that no change of roles comes between.
+// Implements etcd's KV, Watch and Lease APIs for one caller. Writes go through the Raft log, and
+// linearizable reads are served locally after ReadIndex. Permissions are checked when a write is
+// applied, and in the same event-loop iteration as a read, so that no role change can come in
+// between.
 import assert from 'node:assert/strict';
 import { checkLeaseRead, checkLeaseWrite, checkTxnAccess } from '../auth/permission-checks.js';
 import type {
@@ -22,14 +23,14 @@ import { refuseAsLearner, type MemberParts } from './member-deps.js';
 export class MemberStore implements NodeStore {
   readonly #parts: MemberParts;
   readonly #caller: Caller | undefined;
-  /** What a command carries of its caller. */
+  /** Spread into each command to identify the caller. */
   readonly #by: { readonly caller?: Caller };
 
   readonly #close: () => Promise<void>;
 
   /**
-   * @param caller absent: trusted
-   * @param close the store of one caller ends with the member, not with the caller
+   * @param caller if absent, permissions are not checked.
+   * @param close a no-op by default, because a per-caller store must not close the member.
    */
   constructor(parts: MemberParts, caller?: Caller, close = (): Promise<void> => Promise.resolve()) {
     this.#parts = parts;
@@ -60,7 +61,7 @@ export class MemberStore implements NodeStore {
       refuseAsLearner(this.#parts);
       await replica.confirmRead();
     }
-    // One key takes no longer than the wait for it.
+    // A single-key read is cheaper than waiting for the read budget.
     const turn = query.end === undefined ? undefined : machine.reader.readingTurn;
     if (turn) await turn;
     check?.();
@@ -79,7 +80,7 @@ export class MemberStore implements NodeStore {
     return machine.reader.readTxn(txn, tell);
   }
 
-  /** The caller is checked here, once: this throws what he is refused with. */
+  /** Permissions are checked once, here. A failed check throws synchronously. */
   watch(query: WatchQuery, signal: AbortSignal): NodeWatch {
     const { machine } = this.#parts;
     refuseAsLearner(this.#parts);
@@ -101,7 +102,7 @@ export class MemberStore implements NodeStore {
 
   async grantLease(ttlSeconds: number, id = 0n): Promise<GrantedLease> {
     const { writer, options } = this.#parts;
-    // A shorter one would not outlast an election.
+    // A shorter lease would not survive an election.
     const ttlSecondsMin = Math.ceil((options.electionMs * 1.5) / 1000);
     refuseAsLearner(this.#parts);
     const answer = await writer.write(
@@ -121,7 +122,7 @@ export class MemberStore implements NodeStore {
     await this.#prepareCheck();
     checkLeaseWrite(machine.access, this.#caller, id);
     const reply = await askLeader({ type: 'lease-renew', id });
-    assert(reply.type === 'lease', 'a renewal is answered with the lease');
+    assert(reply.type === 'lease', 'expected a lease in the renewal reply');
     const { ttlSeconds, grantedTtlSeconds } = reply;
     return { id, ttlSeconds, grantedTtlSeconds };
   }
@@ -142,18 +143,18 @@ export class MemberStore implements NodeStore {
     else machine.auth.checkLogin(this.#caller);
     const reply = await askLeader({ type: 'lease-time-to-live', id, withKeys });
     if (reply.type === 'none') return undefined;
-    assert(reply.type === 'lease', 'a question for a lease is answered with it');
+    assert(reply.type === 'lease', 'expected a lease in the time-to-live reply');
     const { ttlSeconds, grantedTtlSeconds, keys } = reply;
     return { id, ttlSeconds, grantedTtlSeconds, keys };
   }
 
-  /** A caller must be allowed to read every key of every lease. */
+  /** The caller needs read permission on every key of every lease. */
   async leases(): Promise<readonly bigint[]> {
     const { machine, askLeader } = this.#parts;
     await this.#prepareCheck();
     machine.auth.checkLogin(this.#caller);
     const reply = await askLeader({ type: 'lease-ids' });
-    assert(reply.type === 'lease-ids', 'a question for leases is answered with them');
+    assert(reply.type === 'lease-ids', 'expected lease IDs in the reply');
     for (const id of reply.ids) checkLeaseRead(machine.access, this.#caller, id);
     return reply.ids;
   }
@@ -171,14 +172,14 @@ export class MemberStore implements NodeStore {
     return this.#close();
   }
 
-  /** What the caller may is told by the state here, so it must hold what was acknowledged elsewhere. */
+  /** Permissions are checked against the local state, so it must be up to date first. */
   async #prepareCheck(): Promise<void> {
     const { machine, replica } = this.#parts;
     refuseAsLearner(this.#parts);
     if (this.#caller && machine.auth.isEnabled) await replica.confirmRead();
   }
 
-  /** Positive and 63 bits wide, as etcd picks them. */
+  /** Returns a random positive 63-bit ID, in the range that etcd uses. */
   #newLeaseId(): bigint {
     const { random } = this.#parts;
     const part = (): bigint => BigInt(Math.floor(random() * 2 ** 31));
@@ -186,7 +187,7 @@ export class MemberStore implements NodeStore {
   }
 }
 
-/** Every range says that local state will do. (A txn without any op is answered as it stands, too.) */
+/** Returns true if every operation is a serializable range, or if there are no operations. */
 function isSerializable(txn: Txn): boolean {
   return [...txn.success, ...txn.failure].every(
     (op) => op.type === 'range' && op.linearizable === false,

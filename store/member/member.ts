@@ -1,6 +1,6 @@
-// Member: one member of the store's cluster, running. How it is opened: open-member.ts. What it does for whom:
-// member-store.ts (data), cluster.ts, maintenance.ts, member-auth.ts, and as the leader leader/. The rules it keeps are in
-// docs/architecture.md, "Durability".
+// A running member of the store's cluster. It combines the KV, Cluster, Maintenance and Auth APIs
+// with the leader's duties. Create one with openMember(). See docs/architecture.md for its
+// durability guarantees.
 import assert from 'node:assert/strict';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { startSnapshotSchedule, type ScheduledSnapshots } from '../backup/schedule.js';
@@ -32,7 +32,7 @@ import { publish } from './publish-attributes.js';
 
 export class Member implements StoreNode {
   readonly name: string;
-  /** All of its data, for whoever runs it. Closing this closes the member. */
+  /** Access to all data without permission checks. Closing it closes the member. */
   readonly store: NodeStore;
   readonly cluster: ClusterAdmin;
   readonly maintenance: NodeMaintenance;
@@ -46,8 +46,8 @@ export class Member implements StoreNode {
   #closed: Promise<void> | undefined;
 
   /**
-   * @param life absent: nobody wants to hear of it
-   * @param release what gives the folder back
+   * @param monitor absent if cluster events are not needed.
+   * @param release releases the data directory lock.
    */
   constructor(shared: SharedParts, life: ClusterLife | undefined, release: () => void) {
     const leader = new Leader(shared);
@@ -71,13 +71,13 @@ export class Member implements StoreNode {
   }
 
   /**
-   * Resolves when there is a leader, all it had committed by now is applied here, and everybody knows this member's name.
-   * Error: 'stopped' when it is closed meanwhile.
+   * Resolves when a leader is known, this member has caught up, and its name is published.
+   * @throws StoreError 'stopped' if the member is closed meanwhile.
    */
   async start(): Promise<void> {
     const { replica } = this.#parts;
     await replica.start((request, from) => {
-      // A process without an identity may ask who is there, no more.
+      // A sender without a member ID may only list the members.
       if (from === undefined && request.type !== 'members')
         return Promise.reject(new StoreError('permission-denied'));
       return this.#leader.answer(request);
@@ -85,7 +85,8 @@ export class Member implements StoreNode {
     if (this.#closed) throw new StoreError('stopped');
     this.#leader.start();
     this.#life?.start();
-    // One that was removed while it was away finds no cluster: it is as open as it can be, and `removed` says so.
+    // A member that was removed while it was down never becomes ready, so `removed` also ends the
+    // wait.
     await Promise.race([replica.whenReady().then(() => publish(this.#parts)), this.removed]);
     this.#scheduleSnapshots();
   }
@@ -149,23 +150,24 @@ export class Member implements StoreNode {
     });
   }
 
-  /** Clients that ask who the members are go there. For who knows it only once it listens; else it is an option. */
+  /** Publishes client URLs that are known only after listening, instead of `options.clientUrls`. */
   tellClientUrls(clientUrls: readonly string[]): Promise<void> {
     return publish(this.#parts, clientUrls);
   }
 
   /**
-   * The store holds `rows` and nothing else, in one step: no leases, no history. Revisions go on; all before the one that
-   * this resolves with is compacted, and open watches hear what has become of each key. Users and roles stay. Only for a
-   * member that is alone: others may run a version that does not know the command. Error: 'request-too-large' above 32 MiB,
-   * unless the log is in memory.
+   * Atomically replaces the store's contents with `rows`, without leases or history. Revisions keep
+   * increasing, everything before the returned revision is compacted, and open watches get an event
+   * for each changed key. Users and roles are kept. It requires a single-member cluster, because
+   * other members may not support the command.
+   * @throws StoreError 'request-too-large' above 32 MiB, unless the log is in memory.
    */
   async reset(rows: readonly ResetRow[] = []): Promise<Revision> {
     const { replica, writer, machine, options } = this.#parts;
     const { voters, learners } = replica.membership;
     assert(voters.length + learners.length === 1, 'only a store of one member can be reset');
     const { revision } = await writer.write({ type: 'reset', rows }, 'reset');
-    // What was there counts against the quota until it is removed: of a little nobody notices.
+    // The old data counts against the quota until it is compacted, so wait if there is much of it.
     if (options.quotaBytes > 0 && machine.sizeBytes > options.quotaBytes / 2)
       await machine.compactionDone();
     return revision;

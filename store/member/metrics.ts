@@ -1,4 +1,4 @@
-// What a member tells about itself, under etcd's names. What of etcd's it does not count: docs/etcd.md.
+// A member's Prometheus metrics, under etcd's names. docs/etcd.md lists the ones that are missing.
 import { metric, type MetricFamily } from '../../runtime/metrics.js';
 import type { SharedParts } from './member-deps.js';
 

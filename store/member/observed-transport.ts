@@ -1,4 +1,5 @@
-// A transport that tells of changes of members and of each snapshot that was sent or received whole, or could not be kept.
+// A Transport decorator that reports membership changes, completed snapshot transfers and snapshots
+// that could not be stored.
 import type { MemberId } from '../consensus/raft/message.js';
 import { SnapshotNotTaken } from '../consensus/snapshot/receiver.js';
 import type { Transport } from '../consensus/transport.js';
@@ -18,12 +19,15 @@ export interface FailedSnapshotNote {
 
 export interface TransportObserver {
   noteMembers(): void;
-  /** A snapshot is about to take the place of everything; or it has, or it failed. */
+  /**
+   * Called with true when a snapshot starts to arrive, and with false once it is installed or
+   * fails.
+   */
   noteReceiving(isReceiving: boolean): void;
   noteSnapshot(snapshot: SnapshotNote | FailedSnapshotNote): void;
 }
 
-/** @param observer asked each time: the transport is there first */
+/** @param observer a getter, because the transport is created before its observer. */
 export function observedTransport(
   transport: Transport,
   observer: () => TransportObserver | undefined,

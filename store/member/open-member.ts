@@ -1,5 +1,6 @@
-// Opens a member: takes its folder, finds out who it is, joins log, tables and network (replica), and waits until it
-// serves: as etcd does, a member is ready when it has a leader, has caught up with it and has told its name.
+// Opens a member: locks its data directory, bootstraps it if needed, starts its Replica and waits
+// until it is ready. As in etcd, a member is ready when it has a leader, has caught up and has
+// published its name.
 import { setMaxListeners } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,8 +32,9 @@ import { settingsOf, type MemberOptions, type MemberSettings } from './options.j
 import { Writer } from './proposer.js';
 
 /**
- * Errors: DataFolderError (not writable, in use), BootstrapError (flags that do not fit), LogCorruption, what the disk or
- * the network says; 'stopped' when `options.signal` aborts while it waits for the cluster.
+ * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are
+ * inconsistent (BootstrapError), or on an I/O error. Rejects with 'stopped' if `options.signal`
+ * aborts while it waits for the cluster.
  */
 export async function openMember(options: MemberOptions): Promise<Member> {
   const { dataDir, signal } = options;
@@ -44,7 +46,7 @@ export async function openMember(options: MemberOptions): Promise<Member> {
     const stop = (): void => {
       void member.close();
     };
-    // A program may start many with one signal.
+    // A process may start many members with the same signal.
     if (signal) setMaxListeners(0, signal);
     signal?.addEventListener('abort', stop, { once: true });
     try {
@@ -67,7 +69,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
   const { clock = systemClock, onClusterEvent, obstacles } = options;
   const { transport: wire = noTransport } = options;
   const given = obstacles ? obstructedTransport(wire, obstacles) : wire;
-  // The only default sources of time and chance; tests pass their own.
+  // This is the only place that defaults the clock and randomness. Tests inject their own.
   // eslint-disable-next-line no-restricted-syntax -- composition of the store
   const { random = Math.random } = options;
   let life: ClusterLife | undefined;
@@ -90,7 +92,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
     start,
   );
   try {
-    // It had joined, and stopped before the cluster told it anything.
+    // The member joined, but stopped before it received its first snapshot.
     const isLost = replica.membership.voters.length === 0 && members.length === 0;
     replica.introduce(isLost ? (await membersAmong(plan, transport)).members : members);
     if (onClusterEvent) {

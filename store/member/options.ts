@@ -1,4 +1,4 @@
-// What a member may be told when it opens, and what it takes when it is not told. Names and defaults are etcd's.
+// The options of a member and their defaults, which follow etcd's.
 import type { SnapshotSchedule } from '../backup/schedule.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
@@ -8,82 +8,94 @@ import type { Tracer } from '../trace.js';
 import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
 
 export interface MemberOptions {
-  /** Absent: everything in memory, gone with the process; the same code with no disk under it. */
+  /** If absent, all data is kept in memory and is lost when the process exits. */
   readonly dataDir?: string;
-  /** etcd --name. */
+  /** etcd's --name. */
   readonly name?: string;
-  /** etcd --initial-advertise-peer-urls. */
+  /** etcd's --initial-advertise-peer-urls. */
   readonly peerUrls?: readonly string[];
-  /** etcd --advertise-client-urls: told to the other members and to clients, never listened on here. */
+  /**
+   * etcd's --advertise-client-urls. They are only advertised; the member does not listen on them.
+   */
   readonly clientUrls?: readonly string[];
   /**
-   * etcd --initial-cluster: name -> peer URLs of every founding member (or, joining, of every member), this one included.
-   * Absent: this one alone. Counts at the first start only.
+   * etcd's --initial-cluster: the peer URLs of every member by name, including this one. Defaults
+   * to this member alone. It is used only at the first start.
    */
   readonly initialCluster?: ReadonlyMap<string, readonly string[]>;
-  /** etcd --initial-cluster-state: 'existing' = the others added this one, and tell who they are. Default 'new'. */
+  /** etcd's --initial-cluster-state. 'existing' joins a running cluster. Defaults to 'new'. */
   readonly initialClusterState?: 'new' | 'existing';
-  /** etcd --initial-cluster-token. */
+  /** etcd's --initial-cluster-token. */
   readonly clusterToken?: string;
-  /** etcd --force-new-cluster: removes all others from a cluster that lost its majority for good. Nothing without data. */
+  /**
+   * etcd's --force-new-cluster: removes all other members. It has no effect without existing data.
+   */
   readonly forceNewCluster?: boolean;
-  /** etcd --initial-election-tick-advance, default true: see store/consensus/initial-tick-advance.ts. */
+  /** etcd's --initial-election-tick-advance. Defaults to true. */
   readonly hastensFirstElection?: boolean;
   /**
-   * Default true: what is acknowledged is on the disk. False is etcd's --unsafe-no-fsync, for tests: the system writes when it
-   * likes, so nothing is lost with the process, but some may be with the machine.
+   * Whether writes are fsynced before they are acknowledged. Defaults to true. False is etcd's
+   * --unsafe-no-fsync, for tests: data survives a process crash, but not a machine crash.
    */
   readonly waitsForDisk?: boolean;
-  /** How members reach one another. Absent: no member can, so this one stays alone. */
+  /** The peer transport. If absent, the member is standalone. */
   readonly transport?: Transport;
-  /** etcd --strict-reconfig-check, default true: refuse membership changes that could cost the quorum. */
+  /**
+   * etcd's --strict-reconfig-check: rejects changes that could lose the quorum. Defaults to true.
+   */
   readonly isReconfigStrict?: boolean;
-  /** Opening waits for a quorum of the cluster, for ever if need be: this ends it. */
+  /** Aborts opening, which otherwise waits indefinitely for a quorum. */
   readonly signal?: AbortSignal;
-  /** etcd --snapshot-count: the log is cut each time this many entries are in the tables. Default 10,000. */
+  /** etcd's --snapshot-count: the number of entries between log compactions. Defaults to 1,000. */
   readonly snapshotEntries?: number;
   readonly heartbeatMs?: number;
   readonly electionMs?: number;
-  /** etcd --quota-backend-bytes: 0 or absent = 2 GiB, negative = none. */
+  /**
+   * etcd's --quota-backend-bytes. Zero or absent means 2 GiB, and a negative value means no quota.
+   */
   readonly quotaBytes?: number;
   /**
-   * True (the default): the quota counts what is in use, and the first write that has room again lifts the NOSPACE
-   * alarm, as Kubernetes has no way to. False: etcd's way, where the file counts, and only a defragmentation and a
-   * disarm end it.
+   * If true (the default), the quota counts bytes in use, and the first write that fits again
+   * disarms the NOSPACE alarm, because Kubernetes has no API for that. If false, it works as in
+   * etcd: the quota counts the file size, and recovery needs a defragmentation and a disarm.
    */
   readonly liftsNoSpace?: boolean;
-  /** etcd --max-request-bytes. */
+  /** etcd's --max-request-bytes. */
   readonly requestBytesMax?: number;
-  /** etcd --max-txn-ops. */
+  /** etcd's --max-txn-ops. */
   readonly txnOpsMax?: number;
-  /** etcd --auto-compaction-mode and -retention; absent: somebody else compacts, as Kubernetes API servers do. */
+  /**
+   * etcd's --auto-compaction-mode and --auto-compaction-retention. If absent, clients must compact.
+   */
   readonly autoCompaction?: AutoCompactionPolicy;
-  /** Snapshots of this member, as files. Absent: none. */
+  /** Saves snapshot files on a schedule. Disabled if absent. */
   readonly snapshots?: SnapshotSchedule;
-  /** One of them failed: it is tried again. */
+  /** Called when a scheduled snapshot fails. The snapshot is retried. */
   readonly onSnapshotFailed?: (error: unknown) => void;
-  /** etcd --auth-token: `simple`, or `jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m`. */
+  /** etcd's --auth-token: `simple`, or `jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m`. */
   readonly authToken?: string;
-  /** etcd --auth-token-ttl, in milliseconds: how long a simple token lasts unused. */
+  /** etcd's --auth-token-ttl, in milliseconds: how long an unused simple token stays valid. */
   readonly authTokenTtlMs?: number;
-  /** etcd --bcrypt-cost: 4 to 31. */
+  /** etcd's --bcrypt-cost, from 4 to 31. */
   readonly bcryptCost?: number;
-  /** Told of what happens to the cluster, from the start on. */
+  /** Receives cluster events, including those during startup. */
   readonly onClusterEvent?: (event: ClusterEvent, self: ClusterIdentity) => void;
   readonly clock?: Clock;
-  /** Hears how entries come to the disks of all members and into the state. */
+  /** Receives trace events as entries are replicated and applied. */
   readonly trace?: Tracer;
-  /** What may be put in its way; absent: nothing. */
+  /** Enables fault injection. */
   readonly obstacles?: Obstacles;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random?: () => number;
-  /** The disk failed or an invariant broke. The process must end: what is acknowledged is on disk, nothing after it is. */
+  /**
+   * Called on a disk failure or an invariant violation. The process must then exit. All
+   * acknowledged writes are on disk.
+   */
   readonly onFatal: (error: unknown) => void;
 }
 
 const quotaBytesDefault = 2 * 2 ** 30;
 
-/** etcd's. */
 const defaults = {
   name: 'default',
   peerUrls: ['http://localhost:2380'],
@@ -102,10 +114,10 @@ const defaults = {
   authToken: 'simple',
 } satisfies Partial<MemberOptions>;
 
-/** What a member goes by. */
+/** MemberOptions with the defaults applied. */
 export type MemberSettings = MemberOptions &
   Required<Pick<MemberOptions, keyof typeof defaults>> & {
-    /** 0 = none. */
+    /** Zero means no quota. */
     readonly quotaBytes: number;
   };
 

@@ -1,4 +1,4 @@
-// Where members hear each other. Their ids are made from these URLs, so they have one order.
+// Validates peer URLs. They are sorted, because member IDs are derived from them.
 import { StoreError } from '../errors.js';
 
 const overTcp = /^https?:\/\/(?:\[[\da-f:.]+(?:%[^\]/]+)?\]|[^\s/?#@:[\]]+):(\d{1,5})\/?$/i;
@@ -10,7 +10,10 @@ export function isPeerUrl(text: string): boolean {
   return port === undefined ? overSocket.test(text) : Number(port) <= portMax;
 }
 
-/** Sorted. Throws StoreError 'member-bad-urls' when there are none, or one is bad. */
+/**
+ * Returns the URLs in sorted order.
+ * @throws StoreError 'member-bad-urls' if the list is empty or a URL is invalid.
+ */
 export function checkedPeerUrls(urls: readonly string[]): readonly string[] {
   if (urls.length === 0 || !urls.every(isPeerUrl)) throw new StoreError('member-bad-urls');
   return [...urls].sort();

@@ -1,4 +1,4 @@
-// Writer: puts commands through the log, after asking whether there is room for them (etcd's quota).
+// Proposes commands after checking them against the backend quota.
 import type { Replica } from '../consensus/replica.js';
 import { StoreError } from '../errors.js';
 import type { Command, CommandResult } from '../state/command.js';
@@ -6,16 +6,17 @@ import { costOf } from '../state/quota.js';
 import type { MemberCounts } from './counters.js';
 import type { MemberSettings } from './options.js';
 
-/** Part of the quota below which the NOSPACE alarm is lifted: far enough from the limit not to come back at once. */
+/** The NOSPACE alarm is disarmed below this fraction of the quota, so that it does not flap. */
 const roomShare = 0.9;
 
 /**
- * With the same few rows in it LMDB's file has 16 pages and etcd's 5: it keeps those that one commit replaced for the next.
- * They are no reason to refuse the first puts below a quota of some pages, as etcd's own tests set it.
+ * For the same few entries, an LMDB file has 16 pages and etcd's has 5, because LMDB keeps replaced
+ * pages for the next commit. The difference is not counted, so that the first puts fit a quota of a
+ * few pages, as in etcd's own tests.
  */
 const spareBytes = 11 * 4_096;
 
-/** Of what is applied and waits in memory for the tables. */
+/** Limits the data that has been applied but not yet committed to the backend. */
 const pendingBytesMax = 256 * 2 ** 20;
 
 export class Writer {
@@ -29,7 +30,11 @@ export class Writer {
     this.#options = options;
   }
 
-  /** Errors: 'no-space' (and the alarm is raised), 'too-many-requests' (the disk does not keep up), whatever the command is refused with, and the log's own. */
+  /**
+   * Proposes a command and resolves with its result.
+   * @throws StoreError 'no-space', which also raises the alarm; 'too-many-requests' if the disk
+   * cannot keep up; or any error from proposing or applying the command.
+   */
   async write<T extends CommandResult['type']>(
     command: Command,
     type: T,
@@ -38,13 +43,14 @@ export class Writer {
     if (cost > 0) await this.#makeSureOfRoom(cost);
     const result = await this.#counts.proposal(() => this.#replica.propose(command));
     if (result.type !== type) throw new Error(`expected a ${type} result, got ${result.type}`);
-    return result as Extract<CommandResult, { readonly type: T }>; // as: just checked; T is beyond narrowing
+    // Safe because the type was just checked, and T cannot be narrowed.
+    return result as Extract<CommandResult, { readonly type: T }>;
   }
 
   async #makeSureOfRoom(cost: number): Promise<void> {
     const { quotaBytes, liftsNoSpace } = this.#options;
     const { machine, identity } = this.#replica;
-    // A defragmentation holds up the tables for as long as it takes, a slow disk for ever.
+    // Commits stall during a defragmentation, and a slow disk may never catch up.
     if (machine.pendingBytes + cost > pendingBytesMax) throw new StoreError('too-many-requests');
     const usedBytes = liftsNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
     const limitBytes = quotaBytes > 0 ? quotaBytes : Infinity;

@@ -1,11 +1,11 @@
-// Publication: a member that has started tells its name and client URLs through the log. Only then it counts as started
-// (reconfiguration.ts), and only then etcd calls itself ready.
+// Publishes a member's name and client URLs through the Raft log. As in etcd, a member counts as
+// started and ready only after that.
 import { pause } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import { hasStarted } from '../state/members.js';
 import type { SharedParts } from './member-deps.js';
 
-/** What an election or a crowd may answer: tried again. */
+/** Errors from an election or from overload, which are retried. */
 const passing: readonly StoreErrorCode[] = [
   'timeout',
   'timeout-leader-lost',
@@ -16,14 +16,18 @@ const passing: readonly StoreErrorCode[] = [
 ];
 const retryMs = 100;
 
-/** Resolves when all members know, or when this one was removed meanwhile. Error: 'stopped'. */
+/**
+ * Resolves when the attributes are applied, or if this member has been removed.
+ * @throws StoreError 'stopped'.
+ */
 export async function publish(
   { machine, replica, options, clock }: SharedParts,
   clientUrls = options.clientUrls,
 ): Promise<void> {
   const { name, peerUrls } = options;
   const { memberId: id } = replica.identity;
-  // In a cluster it is said at every start, as by etcd: members of an earlier version did not keep that this one was up.
+  // Like etcd, a multi-member cluster publishes at every start, because earlier versions did not
+  // record that the member had started.
   let isSaid = replica.membership.voters.length === 1;
   for (;;) {
     const known = machine.members.get(id);

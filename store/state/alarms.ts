@@ -1,4 +1,4 @@
-// Alarms raised on members: kept in the tables, cleared only by a deactivation.
+// The alarms raised by members. They are persisted, and remain until they are deactivated.
 import type { AlarmType } from '../kv.js';
 import { decodeAlarm, encodeAlarm, type AlarmRow } from './codec.js';
 import type { Tables } from '../backend/backend.js';
@@ -27,7 +27,7 @@ export class Alarms {
     return this.list().some((row) => row.alarm === alarm);
   }
 
-  /** The alarm as it stands now. */
+  /** Returns the alarm, whether or not it was already active. */
   activate(row: AlarmRow): readonly AlarmRow[] {
     if (!this.#rows.has(nameOf(row))) {
       this.#rows.set(nameOf(row), row);
@@ -36,7 +36,7 @@ export class Alarms {
     return [row];
   }
 
-  /** What was cleared, if it was raised. */
+  /** Returns the alarm if it was active, and otherwise an empty list. */
   deactivate(row: AlarmRow): readonly AlarmRow[] {
     if (!this.#rows.delete(nameOf(row))) return [];
     this.#buffer.remove('alarm', encodeAlarm(row));

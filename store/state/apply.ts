@@ -1,5 +1,6 @@
-// What each command of the log does to the state. Deterministic: a caller's mistake is an answer, the same on every member.
-// A command may take many turns (incremental.ts); until its revision is sealed everybody reads the one before.
+// Applies one log command to the state. This is deterministic: a client error is returned as a
+// result, which is the same on every member. A command may span many event-loop iterations. Until
+// its revision is finalized, readers see the previous one.
 import { StoreError } from '../errors.js';
 import { isLeaseId, unbounded, type KeyValue, type Txn } from '../kv.js';
 import { checkCommandAccess } from './command-permissions.js';
@@ -28,7 +29,7 @@ export interface ApplyParts {
   readonly hub: WatchHub;
 }
 
-/** The log entry a command is in, and what its turn has spent so far. */
+/** The index of the command's log entry, and the work done in the current slice. */
 interface Entry {
   readonly index: number;
   readonly spent: Spent;
@@ -49,16 +50,19 @@ export function* applyCommand(
     if (command.type === 'reset') yield* reset(parts, command.rows, entry.spent);
     return { ...run(parts, command, entry.index), revision: keyspace.revision };
   } catch (error) {
-    // Anything else is our own mistake and ends the process.
+    // Any other error is a bug and stops the process.
     if (error instanceof StoreError) return { type: 'error', error };
     throw error;
   }
 }
 
-/** What a txn with writes may read: every member does it, and the writes behind it wait. */
+/**
+ * Limits what a write transaction may return, because every member reads it while later writes
+ * wait.
+ */
 const readBytesMax = 256 * 2 ** 20;
 
-/** @param now the revision that counts as the current one */
+/** @param now returns the revision that the transaction treats as current. */
 export function txnContextOf(state: State, now: () => number, keeps?: KeepsKeyValues): TxnContext {
   return {
     now,
@@ -123,7 +127,7 @@ function* applyTxn(parts: ApplyParts, txn: Txn, spent: Spent): Steps<CommandResu
 
 function* revoke(parts: ApplyParts, id: bigint, spent: Spent): Steps<void> {
   const { leases, keyspace } = parts.state;
-  // Each member may hold them in another order.
+  // Sort the keys, because each member may hold them in a different order.
   const keys = yield* sortInSteps(leases.revoke(id), compareText);
   yield* keyspace.deleteKeys(keys, spent);
   yield* seal(parts);
@@ -137,9 +141,10 @@ function* seal({ state: { keyspace }, hub }: ApplyParts): Steps<void> {
 }
 
 /**
- * Old keys go and new ones come in one revision; those that are as they shall be stay, with their revision, and nobody has to look
- * at them again. Who watches is told, of a key that is written anew only that. The revision after it is empty, and compacted in the
- * same turn: so nobody can ask for the revision of the change, or for any before. What took up the space goes, and the alarm with it.
+ * Replaces the keyspace with `rows` in one revision. Keys that already have the desired value keep
+ * their revision and produce no event. For a rewritten key, watchers see only the put. An empty
+ * revision follows and is compacted to in the same event-loop iteration, so no client can read the
+ * reset revision or any earlier one. The NOSPACE alarm is disarmed.
  */
 function* reset({ state, hub }: ApplyParts, rows: readonly ResetRow[], spent: Spent): Steps<void> {
   const { keyspace, leases, compaction, alarms } = state;

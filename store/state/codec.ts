@@ -1,5 +1,6 @@
-// The values of the tables, byte for byte as etcd's generated Go code writes them (fields in order, zero values left
-// out): mvccpb.KeyValue, leasepb.Lease, etcdserverpb.AlarmMember. HashKV and backups depend on these exact bytes.
+// Encodes and decodes mvccpb.KeyValue, leasepb.Lease and etcdserverpb.AlarmMember exactly as etcd's
+// generated Go code does: fields in order and zero values omitted. HashKV and backups depend on
+// these exact bytes.
 import assert from 'node:assert/strict';
 import type { AlarmType, KeyValue } from '../kv.js';
 
@@ -23,7 +24,8 @@ export function encodeKeyValue(kv: KeyValue): Uint8Array {
     sizeOfCounter(version) +
     sizeOfBytes(value) +
     (lease === 0n ? 0 : 1 + sizeOfInt64(lease));
-  // Not from node's pool: the memory tables keep the row, and it would keep a whole slab with it.
+  // Avoid Node's buffer pool: the in-memory backend retains the value, which would pin a whole
+  // slab.
   const out = Buffer.allocUnsafeSlow(size);
   let at = writeBytes(out, 0, tag.key, key);
   at = writeCounter(out, at, tag.create, createRevision);
@@ -71,12 +73,12 @@ export function decodeKeyValue(bytes: Uint8Array): KeyValue {
   return { key, value, createRevision, modRevision, version, lease };
 }
 
-/** A delete event's kv: key and revision only. (Its row holds the key alone.) */
+/** Returns the key-value of a delete event, which has only a key and a revision. */
 export function tombstoneOf(key: Uint8Array, modRevision: number): KeyValue {
   return { key, value: noBytes, createRevision: 0, modRevision, version: 0, lease: 0n };
 }
 
-/** What stands before the key in a tombstone's row. */
+/** Returns the protobuf tag and length that precede the key in a stored tombstone. */
 export function tombstoneHead(keyLength: number): Uint8Array {
   const head = new Uint8Array(1 + sizeOfVarint(keyLength));
   head[0] = tag.key;
@@ -87,7 +89,7 @@ export function tombstoneHead(keyLength: number): Uint8Array {
 export interface LeaseRow {
   readonly id: bigint;
   readonly ttlSeconds: number;
-  /** What a checkpoint left; 0 = no checkpoint, the full TTL. */
+  /** The remaining TTL at the last checkpoint, or 0 if there is none. */
   readonly remainingSeconds: number;
 }
 
@@ -127,7 +129,7 @@ export interface AlarmRow {
 
 const alarmNumbers = { nospace: 1, corrupt: 2 } as const satisfies Record<AlarmType, number>;
 
-/** etcd keeps the alarm in the row's key; the value is empty. */
+/** etcd stores an alarm as the bucket key, with an empty value. */
 export function encodeAlarm(row: AlarmRow): Uint8Array {
   const out = Buffer.allocUnsafe(13);
   let at = row.member === 0n ? 0 : writeInt64(out, 0, 0x08, row.member);

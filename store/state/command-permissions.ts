@@ -1,8 +1,9 @@
-// What a caller needs for each command, asked at apply: the state then decides, not that of the proposer.
+// Checks a command's permissions at apply time, against the replicated state rather than the
+// proposer's possibly stale view.
 import { checkLeaseWrite, checkTxnAccess, type AccessParts } from '../auth/permission-checks.js';
 import type { Command } from './command.js';
 
-/** Throws StoreError. (Authentication's own commands are checked by the auth store.) */
+/** Throws StoreError if the caller lacks permission. AuthStore checks auth commands itself. */
 export function checkCommandAccess(access: AccessParts, command: Command): void {
   if (!('caller' in command)) return;
   const { auth } = access;

@@ -1,5 +1,5 @@
-// What the log carries for the state machine and what applying it answers: plain data. Applying is deterministic:
-// a caller's mistake is an 'error' result, the same on every member, never a throw.
+// The commands in the Raft log and their results. Applying is deterministic: a client error is an
+// 'error' result, the same on every member, and is never thrown.
 import type { AuthCommand, AuthResult } from '../auth/command.js';
 import type { StoreError } from '../errors.js';
 import type { Caller } from '../member-api.js';
@@ -7,17 +7,19 @@ import type { MemberCommand } from './members.js';
 import type { AlarmRow } from './codec.js';
 import type { AlarmType, Lease, Revision, Txn, TxnResult } from '../kv.js';
 
-/** The log holds what this program cannot carry out: leaving it out would make this member differ from the others. */
+/** The log contains a command that this version cannot apply. Skipping it would diverge. */
 export class NewerCommand extends Error {
   constructor(what: string) {
     super(
       `the log holds ${what}, which this version does not know: start the member with the version that wrote it`,
     );
-    this.name = 'NewerCommand';
+    this.name = 'UnsupportedCommandError';
   }
 }
 
-/** Refused at apply when authentication is on and the caller may not. No caller: trusted. */
+/**
+ * If auth is enabled, the caller's permissions are checked at apply time. No caller means trusted.
+ */
 interface ByCaller {
   readonly caller?: Caller;
 }
@@ -25,10 +27,12 @@ interface ByCaller {
 export type Command =
   | ({ readonly type: 'txn'; readonly txn: Txn } & ByCaller)
   | ({ readonly type: 'compact'; readonly revision: Revision } & ByCaller)
-  /** `id` is chosen (non-zero) and `ttlSeconds` raised to the floor (1.5 election timeouts) by the proposer. */
+  /**
+   * The proposer picks a non-zero `id` and raises `ttlSeconds` to at least 1.5 election timeouts.
+   */
   | ({ readonly type: 'lease-grant'; readonly id: bigint; readonly ttlSeconds: number } & ByCaller)
   | ({ readonly type: 'lease-revoke'; readonly id: bigint } & ByCaller)
-  /** remainingSeconds 0 clears the checkpoint: the lease was renewed. */
+  /** A `remainingSeconds` of 0 clears the checkpoint after a renewal. */
   | { readonly type: 'lease-checkpoint'; readonly id: bigint; readonly remainingSeconds: number }
   | ({
       readonly type: 'alarm';
@@ -36,7 +40,7 @@ export type Command =
       readonly alarm: AlarmType;
       readonly member: bigint;
     } & ByCaller)
-  /** The keyspace becomes these rows and nothing else: no leases, no history. See apply.ts. */
+  /** Replaces the keyspace with these keys, without leases or history. See apply.ts. */
   | { readonly type: 'reset'; readonly rows: readonly ResetRow[] }
   | MemberCommand
   | AuthCommand;
@@ -48,7 +52,7 @@ export interface ResetRow {
 
 export type CommandResult =
   | { readonly type: 'txn'; readonly result: TxnResult }
-  /** The revision is that of the store as the command left it. */
+  /** `revision` is the store revision after the command. */
   | (PlainResult & { readonly revision: Revision })
   | { readonly type: 'error'; readonly error: StoreError };
 
@@ -57,7 +61,7 @@ export type PlainResult =
   | { readonly type: 'lease'; readonly lease: Lease }
   | { readonly type: 'revoked' }
   | { readonly type: 'reset' }
-  /** The alarm raised (or standing already), or cleared; empty when there was none to clear. */
+  /** The alarm that is now active or was cleared. Empty if there was nothing to clear. */
   | { readonly type: 'alarm'; readonly alarms: readonly AlarmRow[] }
   | { readonly type: 'member' }
   | AuthResult;

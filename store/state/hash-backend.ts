@@ -1,16 +1,17 @@
-// etcd's Hash: CRC-32C over every table's name and rows, names ascending. It tells apart two files of one member only:
-// members that agree may still differ in it (each compacts at its own pace, alarms and versions aside).
+// Computes etcd's Hash: the CRC-32C of every bucket's name and entries, in name order. It is only
+// useful for comparing files of one member. Consistent members can differ, for example because each
+// compacts at its own pace.
 import { setImmediate } from 'node:timers';
 import { crc32c } from '../backend/crc32c.js';
 import { wholeView } from '../backend/chunked-commit.js';
 import { tableNames, type TableName, type Tables, type TablesView } from '../backend/backend.js';
 
-/** They change without anything having changed for a client. */
+/** These `meta` keys change without any client-visible change. */
 const leftOut: ReadonlySet<string> = new Set(['consistent_index', 'term', 'storageVersion']);
 const rowsPerStep = 1_000;
 const bytesPerStep = 2 ** 20;
 
-/** Call with all writes flushed. Works in steps so that the event loop goes on, over the rows of one commit. */
+/** Hashes a consistent view incrementally. The caller must flush all writes first. */
 export async function hashTables(tables: Tables): Promise<number> {
   const view = wholeView(tables.view());
   try {

@@ -1,21 +1,22 @@
-// Long work in slices: a generator that yields wherever others may have their turn of the event loop. Who drives it decides
-// whether they get it. Effort is counted, not measured, so that every member and every run of the simulation makes the same
-// slices; one unit is about one visit of the key index (0.1 µs).
+// Runs long operations in slices. An operation is a generator that yields wherever the event loop
+// may run, and its caller decides whether it does. Work is counted rather than timed, so that
+// slices are the same on every member and in every simulation run. One work unit is about one key
+// index visit (0.1 µs).
 
 export type Steps<T> = Generator<undefined, T, undefined>;
 
-/** What one turn of the event loop may spend: a few milliseconds. */
+/** The work budget of one event-loop iteration, equivalent to a few milliseconds. */
 export const turnEffortDefault = 30_000;
 
-/** Of reading or writing one row, besides its visit. */
+/** Returns the work units for reading or writing one bucket entry, excluding its index visit. */
 export const rowEffort = (valueBytes: number): number => 50 + valueBytes / 200;
 
-/** What this turn has spent so far: operations that run one behind the other share it. */
+/** The work done in the current slice, shared by consecutive operations. */
 export interface Spent {
   effort: number;
 }
 
-/** After something that took `effort`: yields when that fills the turn. */
+/** Adds `work` to the meter, and yields if that exhausts the budget. */
 export function* spend(spent: Spent, effort: number, effortMax: number): Steps<void> {
   spent.effort += effort;
   if (spent.effort < effortMax) return;
@@ -23,7 +24,7 @@ export function* spend(spent: Spent, effort: number, effortMax: number): Steps<v
   yield undefined;
 }
 
-/** All of it in this turn. */
+/** Runs an operation to completion without yielding. */
 export function finish<T>(steps: Steps<T>): T {
   for (;;) {
     const step = steps.next();
@@ -31,10 +32,10 @@ export function finish<T>(steps: Steps<T>): T {
   }
 }
 
-/** Runs a task after the current turn of the event loop. */
+/** Runs a task after the current event-loop iteration. */
 export type Defer = (task: () => void) => void;
 
-/** Shares the turns: of all tasks given to it one runs in each, in the order they came. */
+/** Returns a scheduler that runs one task per event-loop iteration, in FIFO order. */
 export function oneATurn(defer: Defer): Defer {
   const tasks = new Set<() => void>();
   const next = (): void => {
@@ -50,7 +51,7 @@ export function oneATurn(defer: Defer): Defer {
   };
 }
 
-/** A slice a turn. `check` throws when it is not to go on. */
+/** Runs one slice per event-loop iteration. `check` can throw to abort the operation. */
 export async function inTurns<T>(
   steps: Steps<T>,
   defer: Defer,
@@ -67,7 +68,7 @@ export async function inTurns<T>(
 const runLength = 2_000;
 const mergeLength = 20_000;
 
-/** As toSorted(), stable. */
+/** An incremental, stable merge sort that returns the same result as toSorted(). */
 export function* sortInSteps<T>(
   items: readonly T[],
   compare: (a: T, b: T) => number,
@@ -78,7 +79,7 @@ export function* sortInSteps<T>(
     runs.push(items.slice(from, from + runLength).sort(compare));
     yield undefined;
   }
-  // Short runs take their turns together.
+  // The meter is shared, so that several short merges fit into one slice.
   const spent = { effort: 0 };
   while (runs.length > 1) {
     const merged: (readonly T[])[] = [];
@@ -100,9 +101,9 @@ function* merge<T>(
   while (l < left.length || r < right.length) {
     const takesLeft =
       r === right.length ||
-      // as: both indices are within their lists here
+      // Safe because both indexes are in bounds here.
       (l < left.length && compare(left[l] as T, right[r] as T) <= 0);
-    merged.push((takesLeft ? left[l++] : right[r++]) as T); // as: see above
+    merged.push((takesLeft ? left[l++] : right[r++]) as T); // Safe for the same reason.
     if (++spent.effort < mergeLength) continue;
     spent.effort = 0;
     yield undefined;

@@ -1,6 +1,7 @@
-// Leases and the keys attached to them. Grants, revokes and checkpoints come through the log and are alike on every
-// member; deadlines exist only on the primary (the leader), on the clock's monotonic scale, and never decide anything
-// here: expired() tells the primary which revokes to propose. Re-check leadership before proposing them.
+// Tracks leases and their attached keys. Grants, revokes and checkpoints come through the Raft log
+// and are the same on every member. Deadlines exist only on the primary (the leader), in monotonic
+// time, and never change replicated state here: expired() only tells the primary which revokes to
+// propose. The caller must confirm leadership before proposing them.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { Lease } from '../kv.js';
@@ -12,22 +13,24 @@ import { compareText } from '../backend/sorted-map.js';
 import type { WriteBuffer } from '../backend/write-buffer.js';
 
 export const leaseTtlSecondsMax = 9_000_000_000;
-/** Leases with more than this left are checkpointed, each time this much has passed. */
+/** The interval between checkpoints. Only leases with more time left than this are checkpointed. */
 export const leaseCheckpointMsDefault = 5 * 60_000;
 const checkpointsMax = 1_000;
 const expiredMax = 500;
-/** Of removing one (incremental.ts). */
+/** The work units for removing one lease. See incremental.ts. */
 const revokeEffort = 50;
 
 interface LeaseState {
   readonly id: bigint;
   readonly ttlSeconds: number;
-  /** From the last checkpoint; 0 = none. */
+  /** The remaining TTL at the last checkpoint, or 0 if there is none. */
   remainingSeconds: number;
-  /** Infinity unless primary. */
+  /** Infinity unless this member is the primary. */
   deadlineMs: number;
   checkpointAtMs: number;
-  /** One was reported that is not cleared yet: it is in the log, or may come into it. */
+  /**
+   * True if a checkpoint was proposed and has not been cleared, so it is or may get into the log.
+   */
   isCheckpointing: boolean;
   readonly keys: Set<string>;
 }
@@ -43,7 +46,7 @@ export class Leases implements LeaseAttachments {
   readonly #checkpointMs: number;
   readonly #states = new Map<bigint, LeaseState>();
   #isPrimary = false;
-  /** No deadline is earlier than this, so most looks at expired() cost nothing. */
+  /** A lower bound on all deadlines, which lets most expired() calls return immediately. */
   #earliestDeadlineMs = Infinity;
 
   constructor(
@@ -86,7 +89,10 @@ export class Leases implements LeaseAttachments {
     return { id, ttlSeconds, grantedTtlSeconds: ttlSeconds };
   }
 
-  /** Removes the lease and returns its keys; the caller sorts them and deletes them in the same entry. */
+  /**
+   * Removes the lease and returns its keys. The caller sorts and deletes them in the same log
+   * entry.
+   */
   revoke(id: bigint): readonly string[] {
     const state = this.#states.get(id);
     if (!state) throw new StoreError('lease-not-found');
@@ -95,7 +101,7 @@ export class Leases implements LeaseAttachments {
     return [...state.keys];
   }
 
-  /** Removes all of them; what becomes of their keys is the caller's matter. */
+  /** Removes all leases. The caller is responsible for their keys. */
   *clear(spent: Spent, turnEffort: number): Steps<void> {
     for (const id of this.#states.keys()) {
       this.revoke(id);
@@ -106,19 +112,22 @@ export class Leases implements LeaseAttachments {
   checkpoint(id: bigint, remainingSeconds: number): void {
     const state = this.#states.get(id);
     if (!state) throw new StoreError('lease-not-found');
-    // Less than nothing, as earlier builds may have noted it, has no place in a row: it could not be read again.
+    // Earlier builds could propose a negative value, which could not be decoded after it is stored.
     state.remainingSeconds = remainingSeconds < 0 ? 1 : remainingSeconds;
     if (remainingSeconds === 0) state.isCheckpointing = false;
     this.#buffer.put('lease', leaseRowKey(id), encodeLease(state));
   }
 
-  /** This member leads from `nowMs` on: every lease gets its time anew, plus `extendMs` (an election timeout). */
+  /**
+   * Makes this member the primary. Every lease restarts from its checkpoint or its full TTL, plus
+   * `extendMs` (an election timeout).
+   */
   promote(nowMs: number = this.#clock.monotonic(), extendMs = 0): void {
     this.#isPrimary = true;
     this.#earliestDeadlineMs = Infinity;
     for (const state of this.#states.values()) {
       const seconds = state.remainingSeconds || state.ttlSeconds;
-      // What another leader reported is in the log before this one leads, or lost.
+      // An earlier leader's checkpoints have either been applied by now or are lost.
       state.isCheckpointing = false;
       this.#setDeadline(state, nowMs + seconds * 1000 + extendMs);
     }
@@ -130,19 +139,22 @@ export class Leases implements LeaseAttachments {
     for (const state of this.#states.values()) state.deadlineMs = Infinity;
   }
 
-  /** Primary only: starts the lease's time again. Error: 'lease-not-found', also once it has expired. */
+  /**
+   * Restarts the lease's TTL on the primary.
+   * @throws StoreError 'not-leader', or 'lease-not-found' if it is unknown or has expired.
+   */
   renew(id: bigint): Lease {
     if (!this.#isPrimary) throw new StoreError('not-leader');
     const state = this.#states.get(id);
     const nowMs = this.#clock.monotonic();
     if (!state || state.deadlineMs <= nowMs) throw new StoreError('lease-not-found');
     this.#setDeadline(state, nowMs + state.ttlSeconds * 1000);
-    // A checkpoint is out of date now: the next checkpoints() clears it where nobody did before (hasCheckpoint).
+    // The checkpoint is now stale. The next checkpoints() call clears it if the caller does not.
     if (state.remainingSeconds > 0) state.checkpointAtMs = nowMs;
     return { id, ttlSeconds: state.ttlSeconds, grantedTtlSeconds: state.ttlSeconds };
   }
 
-  /** Primary only: alive, with less time noted for the next primary than a renewal gives, or about to be noted. */
+  /** On the primary, returns true if a live lease has a stored or pending checkpoint. */
   hasCheckpoint(id: bigint): boolean {
     const state = this.#states.get(id);
     return (
@@ -158,19 +170,19 @@ export class Leases implements LeaseAttachments {
     return state && this.#view(state);
   }
 
-  /** The lease's keys as bytes-in-latin1, sorted. */
+  /** Returns the lease's keys as sorted latin1 strings. */
   keysOf(id: bigint): readonly string[] {
     return [...(this.#states.get(id)?.keys ?? [])].sort(compareText);
   }
 
-  /** All leases, the one with the least time left first (then by id). */
+  /** Returns all leases, ordered by remaining TTL and then by ID. */
   list(): readonly Lease[] {
     return [...this.#states.values()]
       .map((state) => this.#view(state))
       .sort((a, b) => a.ttlSeconds - b.ttlSeconds || (a.id < b.id ? -1 : 1));
   }
 
-  /** Primary only (else empty): up to 500 leases whose time is over, the longest expired first. */
+  /** On the primary, returns up to 500 expired leases, earliest deadline first. */
   expired(nowMs: number = this.#clock.monotonic()): readonly bigint[] {
     if (!this.#isPrimary || nowMs < this.#earliestDeadlineMs) return [];
     const found: LeaseState[] = [];
@@ -184,7 +196,7 @@ export class Leases implements LeaseAttachments {
     return found.slice(0, expiredMax).map(({ id }) => id);
   }
 
-  /** Primary only (else empty): checkpoints to propose now; each is reported once. */
+  /** On the primary, returns the checkpoints that are due to be proposed. Each is returned once. */
   checkpoints(nowMs: number = this.#clock.monotonic()): readonly LeaseCheckpoint[] {
     if (!this.#isPrimary) return [];
     const due: LeaseCheckpoint[] = [];
@@ -192,7 +204,7 @@ export class Leases implements LeaseAttachments {
       if (due.length === checkpointsMax) break;
       if (state.checkpointAtMs > nowMs) continue;
       const leftMs = state.deadlineMs - nowMs;
-      // Its time is over: it waits for its revoke, and nobody may renew it.
+      // An expired lease cannot be renewed and is about to be revoked.
       if (leftMs <= 0) continue;
       const isWhole = leftMs >= state.ttlSeconds * 1000 - this.#checkpointMs / 2;
       due.push({ id: state.id, remainingSeconds: isWhole ? 0 : Math.ceil(leftMs / 1000) });

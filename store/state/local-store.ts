@@ -1,5 +1,5 @@
-// LocalStore: a KeyValueStore over one state machine without a log in front of it. For tests and for reading a data
-// directory offline; the embedded member (store/member) is the durable one.
+// A KeyValueStore that applies commands directly to a state machine, without a Raft log. It is for
+// tests and for reading a data directory offline. Use store/member for durability.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type {
@@ -21,7 +21,7 @@ import { checkTxn } from './mvcc/txn-validation.js';
 
 const expiryTickMs = 500;
 const txnOpsMax = 128;
-/** etcd's floor with its default election timeout of 1 s. */
+/** etcd's minimum TTL with its default election timeout of 1 s. */
 const leaseTtlSecondsMin = 2;
 const member = 1n;
 
@@ -39,7 +39,7 @@ export class LocalStore implements KeyValueStore {
     this.#scheduleTick();
   }
 
-  // Async so that a StoreError becomes a rejection, as the interface says.
+  // This is async so that a StoreError becomes a rejection, as the interface requires.
   // eslint-disable-next-line @typescript-eslint/require-await -- see above
   async range(query: RangeQuery): Promise<RangeResult> {
     this.#checkOpen();
@@ -106,7 +106,9 @@ export class LocalStore implements KeyValueStore {
     await this.machine.close();
   }
 
-  /** Any command, for what the interface does not offer (alarms, checkpoints). */
+  /**
+   * Applies any command, including those that KeyValueStore lacks, such as alarms and checkpoints.
+   */
   command(command: Command): CommandResult {
     this.#checkOpen();
     this.#checkQuota(command);
@@ -120,7 +122,8 @@ export class LocalStore implements KeyValueStore {
     const result = this.command(command);
     if (result.type === 'error') throw result.error;
     if (result.type !== type) throw new Error(`expected a ${type} result, got ${result.type}`);
-    return result as Extract<CommandResult, { type: T }>; // as: just checked; T is beyond narrowing
+    // Safe because the type was just checked, and T cannot be narrowed.
+    return result as Extract<CommandResult, { type: T }>;
   }
 
   #propose(command: Command): CommandResult {

@@ -1,25 +1,25 @@
-// Members: who is in the cluster, by name and URL, as the tables hold it (rows byte for byte as etcd's JSON). The core of
-// Raft knows ids only; what it decides about them arrives here as membership, the rest as commands. Nothing is written
-// here: every change gives the rows that belong into the commit of its log entry.
+// The cluster's members with their names and URLs, stored as exactly the JSON that etcd writes. The
+// Raft core knows only IDs: its configuration changes arrive here as a membership, and other
+// changes as commands. Each change returns the backend writes to commit with its log entry.
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../errors.js';
 import type { Caller, MemberInfo } from '../member-api.js';
 import type { Tables, TableWrite } from '../backend/backend.js';
 
-/** What etcd's tools see as the version the whole cluster agrees on. */
+/** The cluster version reported to etcd's tools. */
 export const clusterVersion = '3.6.0';
 
-/** Who is in, as the core counts it after a change. */
+/** The Raft membership after a configuration change. */
 export interface MemberIds {
   readonly voters: readonly bigint[];
   readonly learners: readonly bigint[];
 }
 
-/** What can change about a member without the core's doing. */
+/** Changes to a member that are not Raft configuration changes. */
 export type MemberCommand =
   /**
-   * A member that has started tells its name and where clients find it. `peerUrls` count only in a store without any list
-   * of members, which only a sole member of before there were clusters can have.
+   * Publishes a started member's name and client URLs. `peerUrls` is used only if the store has no
+   * member list, as in a data directory that predates clustering.
    */
   | {
       readonly type: 'member-publish';
@@ -32,7 +32,7 @@ export type MemberCommand =
       readonly type: 'member-update';
       readonly id: bigint;
       readonly peerUrls: readonly string[];
-      /** Absent: trusted. */
+      /** If absent, permissions are not checked. */
       readonly caller?: Caller;
     };
 
@@ -51,7 +51,7 @@ export class Members {
     this.#clusterVersion = version && Buffer.from(version).toString('utf8');
   }
 
-  /** By id. */
+  /** Returns the members sorted by ID. */
   list(): readonly MemberInfo[] {
     return [...this.#byId.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
   }
@@ -60,7 +60,7 @@ export class Members {
     return this.#byId.get(id);
   }
 
-  /** Ids that were members once; they never come back. */
+  /** The IDs of removed members, which can never rejoin. */
   get removed(): readonly bigint[] {
     return [...this.#removed];
   }
@@ -70,7 +70,10 @@ export class Members {
     return this.#clusterVersion;
   }
 
-  /** The core let `id` in, promoted it, or took it out: `ids` says which. `told` describes a member that is new. */
+  /**
+   * Applies the addition, promotion or removal of `id`, as determined from the new membership
+   * `ids`. `context` is the encoded member if it is new.
+   */
   changed(id: bigint, ids: MemberIds, told: Uint8Array): readonly TableWrite[] {
     const isLearner = ids.learners.includes(id);
     if (!isLearner && !ids.voters.includes(id)) return this.#remove(id);
@@ -79,7 +82,7 @@ export class Members {
     return this.#put({ ...known, isLearner });
   }
 
-  /** Errors: 'member-not-found', 'peer-urls-exist'. */
+  /** @throws StoreError 'member-not-found' or 'peer-urls-exist'. */
   run(command: MemberCommand): readonly TableWrite[] {
     const { id, peerUrls } = command;
     const member = this.#byId.get(id);
@@ -96,7 +99,7 @@ export class Members {
     return this.#put({ ...member, peerUrls });
   }
 
-  /** Throws 'peer-urls-exist' when another member than `except` has one of them. */
+  /** Throws 'peer-urls-exist' if a member other than `except` uses one of the URLs. */
   checkPeerUrls(urls: readonly string[], except?: bigint): void {
     for (const { id, peerUrls } of this.#byId.values())
       if (id !== except && peerUrls.some((url) => urls.includes(url)))
@@ -128,8 +131,9 @@ export class Members {
 const versionKey = Buffer.from('clusterVersion');
 
 /**
- * Has it ever been up? Founders have their names from the start, so etcd goes by client URLs; one without any, which etcd
- * does not know, leaves a mark of its own in its row.
+ * Returns true if the member has ever started. Initial members have names from the beginning, so
+ * etcd goes by client URLs. A member without client URLs, which etcd does not allow, sets
+ * `isStarted` instead.
  */
 export function hasStarted({ clientUrls, isStarted }: MemberInfo): boolean {
   return clientUrls.length > 0 || isStarted === true;
@@ -139,7 +143,9 @@ export function memberRow(member: MemberInfo): TableWrite {
   return { table: 'members', key: keyOf(member.id), value: encodeMember(member) };
 }
 
-/** Fields in etcd's order; what is empty is left out. The id is written by hand: it does not fit a JSON number here. */
+/**
+ * Writes the fields in etcd's order and omits empty ones. JSON.stringify cannot write a 64-bit ID.
+ */
 export function encodeMember(member: MemberInfo): Uint8Array {
   const { id, peerUrls, isLearner, name, clientUrls, isStarted } = member;
   const fields = [`"id":${id.toString()}`, `"peerURLs":${json(peerUrls)}`];
@@ -150,7 +156,7 @@ export function encodeMember(member: MemberInfo): Uint8Array {
   return Buffer.from(`{${fields.join(',')}}`);
 }
 
-/** Go's encoder escapes these, so that its JSON may stand in HTML. */
+/** Escapes the same characters as Go's HTML-safe JSON encoder. */
 const json = (value: unknown): string =>
   JSON.stringify(value).replace(
     /[<>&\u2028\u2029]/g,
@@ -158,7 +164,7 @@ const json = (value: unknown): string =>
   );
 
 export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
-  // as: a row or a log entry of ours, or one of a real etcd's; what is missing is filled in.
+  // Safe because frontdesk or etcd wrote this JSON, and missing fields get defaults.
   const row = JSON.parse(Buffer.from(bytes).toString('utf8')) as {
     readonly peerURLs?: readonly string[] | null;
     readonly isLearner?: boolean;

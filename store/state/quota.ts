@@ -1,4 +1,5 @@
-// What a command costs against the quota, as etcd counts it (§ quota of its server), and which alarms refuse what.
+// Computes a command's cost against the backend quota as etcd does, and decides which commands an
+// alarm rejects.
 import type { AlarmType, Op, Txn } from '../kv.js';
 import type { StoreErrorCode } from '../errors.js';
 import type { Command } from './command.js';
@@ -6,7 +7,7 @@ import type { Command } from './command.js';
 const putOverheadBytes = 256;
 const leaseGrantBytes = 64;
 
-/** Bytes the command may add; 0 = it is let through when space has run out. */
+/** Returns the bytes that the command may add. A command that costs 0 is allowed under NOSPACE. */
 export function costOf(command: Command): number {
   if (command.type === 'txn') return costOfTxn(command.txn);
   return command.type === 'lease-grant' ? leaseGrantBytes : 0;
@@ -25,7 +26,7 @@ function costOfOps(ops: readonly Op[]): number {
   return cost;
 }
 
-/** Kept going by every alarm, as in etcd. */
+/** As in etcd, these commands are allowed under any alarm. */
 const neverRefused: readonly Command['type'][] = [
   'alarm',
   'lease-checkpoint',
@@ -34,7 +35,7 @@ const neverRefused: readonly Command['type'][] = [
   'member-update',
 ];
 
-/** Why the alarms refuse the command, if they do. A read-only txn never is (it may run through the log, too). */
+/** Returns the error code if an active alarm rejects the command. */
 export function refusal(
   command: Command,
   isActive: (alarm: AlarmType) => boolean,

@@ -1,7 +1,7 @@
-// The replicated state machine: applies the log's entries to the keyspace, leases and alarms, and answers watches
-// from it (reads: state-reader.ts). Applying is synchronous, deterministic and at once visible; the tables follow in the background
-// (write-buffer.ts), each commit carrying the applied index, so after a crash the log replays the rest and entries
-// already in the tables are skipped. Read next: txn.ts, keyspace.ts, watch-hub.ts.
+// The replicated state machine. It applies log entries to the keyspace, leases, alarms, members and
+// auth state, and serves reads and watches. Applying is deterministic, and its result is visible
+// before it reaches the disk. The backend is committed in the background together with the applied
+// index, so after a crash the WAL replays exactly the missing entries.
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers';
 import type { AccessParts } from '../auth/permission-checks.js';
@@ -28,7 +28,7 @@ import { watcherLimitsDefault, type Watcher, type WatcherLimits } from './watch/
 export type { Command, CommandResult } from './command.js';
 
 export interface StateMachineOptions extends StateOptions {
-  /** Told in the status; enforced by the proposer (costOf in quota.ts, then the 'nospace' alarm). */
+  /** Only reported in the status. The proposer enforces it by raising the NOSPACE alarm. */
   readonly quotaBytes: number;
   readonly watchers?: WatcherLimits & { readonly watchersMax: number };
 }
@@ -42,13 +42,16 @@ export class StateMachine {
   #state: State;
   #isClosed = false;
 
-  /** In one turn: for small tables. */
+  /** Loads the state synchronously. Use it only for small backends. */
   static open(tables: Tables, options: StateMachineOptions): StateMachine {
     const stored = finish(readStoredKeys(wholeRows(tables), turnEffortOf(options)));
     return new StateMachine(tables, options, stored);
   }
 
-  /** Error: 'stopped' when `options.signal` aborts before the tables are read. */
+  /**
+   * Loads the state incrementally.
+   * @throws StoreError 'stopped' if `options.signal` aborts first.
+   */
   static async load(tables: Tables, options: StateMachineOptions): Promise<StateMachine> {
     const { defer = setImmediate, signal } = options;
     const steps = readStoredKeys(wholeRows(tables), turnEffortOf(options));
@@ -67,7 +70,9 @@ export class StateMachine {
     this.#hub = new WatchHub(this.#state, limits);
   }
 
-  /** Ask for it each time: a snapshot from the leader brings another. So with members, auth and access. */
+  /**
+   * Do not cache this, `members`, `auth` or `access`, because installing a snapshot replaces them.
+   */
   get leases(): Leases {
     return this.#state.leases;
   }
@@ -80,7 +85,7 @@ export class StateMachine {
     return this.#state.auth;
   }
 
-  /** For the checks of store/auth/permission-checks.ts; make them in the turn of the read they are for. */
+  /** Used for permission checks, which must run in the same event-loop iteration as their read. */
   get access(): AccessParts {
     return this.#state.access;
   }
@@ -93,7 +98,7 @@ export class StateMachine {
     return this.#state.buffer.applied.term;
   }
 
-  /** Everything up to this log index is on disk: the log may be cut up to it. */
+  /** The highest log index committed to the backend. The log may be compacted up to it. */
   get durableIndex(): number {
     return this.#state.buffer.committed.index;
   }
@@ -103,8 +108,8 @@ export class StateMachine {
   }
 
   /**
-   * Applies one log entry. One result a command; none when the entry had been applied before.
-   * @param rows of other tables, to be stored in the same commit (members)
+   * Applies one log entry and returns one result per command, or none if it was already applied.
+   * @param rows additional backend writes, such as membership changes, for the same commit.
    */
   apply(
     index: number,
@@ -115,7 +120,10 @@ export class StateMachine {
     return finish(this.applySteps(index, term, commands, rows));
   }
 
-  /** As apply(), in slices: no other entry may be applied before it is done. Reads go on: they see whole revisions. */
+  /**
+   * Like apply(), but incremental. No other entry may be applied until it finishes. Concurrent
+   * reads see only finalized revisions.
+   */
   *applySteps(
     index: number,
     term: number,
@@ -137,17 +145,17 @@ export class StateMachine {
     return results;
   }
 
-  /** Bytes in use, as the quota counts them. */
+  /** The bytes in use, as counted against the quota. */
   get sizeBytes(): number {
     return this.#state.keyspace.sizeBytes;
   }
 
-  /** The table file, free pages included. */
+  /** The size of the backend file, including free pages. */
   get fileBytes(): number {
     return this.#state.tables.fileBytes();
   }
 
-  /** Of rows applied and not on disk yet. */
+  /** The size of the writes that are applied but not yet on disk. */
   get pendingBytes(): number {
     return this.#state.buffer.pendingBytes;
   }
@@ -156,7 +164,9 @@ export class StateMachine {
     return this.#state.tables.bytesInUse();
   }
 
-  /** Rewrites the table file without its free pages. Applying and reading go on; what is applied waits in memory. */
+  /**
+   * Rewrites the backend file without free pages. Reads and applies continue, buffered in memory.
+   */
   async defragment(): Promise<void> {
     await this.flush();
     await this.#state.tables.defragment();
@@ -178,7 +188,7 @@ export class StateMachine {
     return this.#hub.watch(query, signal);
   }
 
-  /** Error: the tables could not be written, however long ago. */
+  /** Throws if any earlier backend commit failed. */
   throwIfFailed(): void {
     this.#state.buffer.throwIfFailed();
   }
@@ -188,12 +198,12 @@ export class StateMachine {
     return this.#state.buffer.flush();
   }
 
-  /** Resolves when the rows of every compaction accepted so far are gone. */
+  /** Resolves when all scheduled compactions have been physically completed. */
   compactionDone(): Promise<void> {
     return this.#state.compaction.idle();
   }
 
-  /** etcd's Hash, over all tables of this member. */
+  /** Computes etcd's Hash over all buckets of this member. */
   async hash(): Promise<number> {
     await this.flush();
     return hashTables(this.#state.tables);
@@ -203,12 +213,14 @@ export class StateMachine {
     return statusOf(this.#state, this.#options.quotaBytes, this.#hub.watcherCount);
   }
 
-  /** The rows of one commit, the state after one entry, while later ones go on. To be closed soon. */
+  /** Returns a consistent view of the backend as of some log entry. Close it promptly. */
   view(): TablesView {
     return wholeView(this.#state.tables.view());
   }
 
-  /** Reads what install() needs to know of other tables; they must not change any more. */
+  /**
+   * Builds the index that install() needs from a snapshot's backend, which must no longer change.
+   */
   readAhead(tables: Tables): Promise<StoredKeys> {
     const { defer = setImmediate } = this.#options;
     return inTurns(readStoredKeys(wholeRows(tables), turnEffortOf(this.#options)), defer, () => {
@@ -217,9 +229,9 @@ export class StateMachine {
   }
 
   /**
-   * Goes on with other tables, the state after a later entry (a snapshot from the leader), within one turn. Watches read
-   * what came in between from the new tables. Resolves when the old ones are closed, as far as views and reads let them.
-   * @param stored what readAhead() gave for the same rows
+   * Switches synchronously to a newer backend from a snapshot. Watchers replay the missed revisions
+   * from it. Resolves when the old backend is closed, after its views and reads end.
+   * @param stored the result of preloadIndex() for the same backend.
    */
   install(tables: Tables, stored: StoredKeys): Promise<void> {
     assert(!this.#isClosed, 'install after close');
@@ -233,7 +245,7 @@ export class StateMachine {
     return Promise.all([old.buffer.idle(), old.reads.idle()]).then(() => old.tables.close());
   }
 
-  /** Ends all watches with 'stopped', writes what is pending, closes the tables. */
+  /** Ends all watches with 'stopped', flushes pending writes and closes the backend. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;

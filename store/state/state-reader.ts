@@ -1,5 +1,6 @@
-// Reads from the replicated state machine, as of the turn that they begin in. Short ones end there; long ones go on in slices, a
-// bounded effort a turn for all of them together (store/state/mvcc/read-budget.ts), while entries are applied.
+// Serves reads from the state machine at the revision that is current when they start. Short reads
+// finish synchronously. Long ones run in slices under a shared ReadBudget while entries continue to
+// be applied.
 import type { KeyValue, RangeQuery, RangeResult, Txn, TxnResult } from '../kv.js';
 import { txnContextOf } from './apply.js';
 import { hashFlushed, type KeyHash } from './mvcc/hash-kv.js';
@@ -20,21 +21,21 @@ export class StateReader {
   readonly #state: () => State;
   readonly #turns: ReadTurns;
 
-  /** @param state asked each time: a snapshot from the leader brings another */
+  /** @param state a getter, because installing a snapshot replaces the state. */
   constructor(state: () => State, turns: ReadTurns) {
     this.#state = state;
     this.#turns = turns;
   }
 
-  /** From this member's state, whatever has been applied to it. In one turn: for small ranges. */
+  /** Reads the locally applied state synchronously. Use it only for small ranges. */
   range(query: RangeQuery): RangeResult {
     this.#checkRange(query);
     return runRange(this.#state().keyspace, query, this.#revision);
   }
 
   /**
-   * As range(), of any size: begins in this turn, and what it gives is the state as of now. `take` gets the key-values as
-   * they are read, and may throw to end it.
+   * Reads a range of any size, starting synchronously at the current revision. `onKvs` receives the
+   * key-values as they are read, and may throw to abort the read.
    */
   async rangeTo(query: RangeQuery, take: TakeKeyValues): Promise<RangeSummary> {
     this.#checkRange(query);
@@ -43,14 +44,15 @@ export class StateReader {
     return this.#read(steps, query.revision, spent);
   }
 
-  /** Undefined: a long read may begin now. Else when it may: others have filled this turn. */
+  /** Undefined if a long read may start now, or else a promise that resolves when it may. */
   get readingTurn(): Promise<void> | undefined {
     return this.#turns.next();
   }
 
   /**
-   * A txn of ranges only, from this member's state as of now. Throws StoreError. `tell` is told what is read, as it is
-   * read, and may throw to end it.
+   * Runs a read-only transaction on the local state. `onKvs` receives the key-values as they are
+   * read, and may throw to abort it.
+   * @throws StoreError
    */
   async readTxn(txn: Txn, tell?: TakeKeyValues): Promise<TxnResult> {
     this.#state().reads.check();
@@ -95,7 +97,7 @@ export class StateReader {
   }
 
   #begin<T>(steps: Steps<T>, spent: Spent): IteratorResult<undefined, T> {
-    // Also of one that whoever takes it ends.
+    // Charge a full slice unless the read completes, including when the callback throws.
     let effort = this.#state().keyspace.turnEffort;
     try {
       const first = steps.next();
@@ -106,7 +108,10 @@ export class StateReader {
     }
   }
 
-  /** etcd's HashKV; revision 0 = now. Errors: 'compacted', 'future-revision'. */
+  /**
+   * Computes etcd's HashKV. Revision 0 means the current revision.
+   * @throws StoreError 'compacted' or 'future-revision'.
+   */
   async hashKv(revision = 0): Promise<KeyHash> {
     for (;;) {
       const state = this.#state();
@@ -114,7 +119,7 @@ export class StateReader {
       if (kept) return kept;
       checkRevision(revision, this.#revision, state.compaction.revision);
       const at = revision > 0 ? revision : this.#revision;
-      // Other tables spoil it as well.
+      // Installing a snapshot also invalidates the hash.
       const compactRevision = (): number =>
         this.#state() === state ? state.compaction.revision : NaN;
       const hash = await hashFlushed(state, at, compactRevision);

@@ -1,5 +1,5 @@
-// What a state machine holds of one set of tables: made of them at the start, and anew when a snapshot from the leader has
-// taken their place. The keys are read before, in slices: store/state/mvcc/index-restore.ts.
+// The in-memory state built from one backend, at startup and again whenever a snapshot replaces it.
+// The key index is loaded beforehand by mvcc/index-restore.ts.
 import type { AccessParts } from '../auth/permission-checks.js';
 import { AuthStore } from '../auth/auth-store.js';
 import { SimpleTokens, simpleTokenTtlMsDefault } from '../auth/simple-tokens.js';
@@ -34,17 +34,19 @@ export interface StateOptions {
   readonly flush?: FlushLimits;
   readonly recent?: RecentLimits;
   readonly compaction?: CompactionPace;
-  /** What one slice of a long read or write may spend (incremental.ts). */
+  /** The work budget of one slice of a long read or write. See incremental.ts. */
   readonly turnEffort?: number;
-  /** When the next slice runs; default: setImmediate. */
+  /** Schedules the next slice. Defaults to setImmediate. */
   readonly defer?: Defer;
-  /** Ends the reading of the tables at the start. */
+  /** Aborts loading the backend at startup. */
   readonly signal?: AbortSignal | undefined;
-  /** How long a login by password lasts unused; it ends with this state (a restart, a snapshot) in any case. */
+  /**
+   * How long an unused simple token stays valid. A restart or a snapshot invalidates all tokens.
+   */
   readonly tokenTtlMs?: number;
-  /** How often the time left of long leases is noted for the next leader. Default 5 minutes. */
+  /** How often the remaining TTL of long leases is checkpointed. Defaults to 5 minutes. */
   readonly leaseCheckpointMs?: number;
-  /** Told how long each commit of the tables took. */
+  /** Called with the duration of each backend commit. */
   readonly onCommit?: (seconds: number) => void;
 }
 
@@ -61,7 +63,7 @@ export interface State {
   readonly compaction: Compaction;
 }
 
-/** `stored`: what readStoredKeys found in these very rows. */
+/** @param stored the result of restoreIndex() for the same backend. */
 export function loadState(tables: Tables, options: StateOptions, stored: StoredKeys): State {
   const { clock } = options;
   const marks = readCompactionMarks(tables);
@@ -117,7 +119,7 @@ export function loadState(tables: Tables, options: StateOptions, stored: StoredK
 export const turnEffortOf = ({ turnEffort }: StateOptions): number =>
   turnEffort ?? turnEffortDefault;
 
-/** Index and term of the last log entry these rows hold; zeros when there was none. */
+/** Returns the index and term of the last log entry in the backend, or zeros if there is none. */
 export function readApplied(tables: Pick<TablesView, 'get'>): { index: number; term: number } {
   const read = (key: Uint8Array): number => {
     const row = tables.get('meta', key);

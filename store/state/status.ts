@@ -1,23 +1,23 @@
-// The condition of a state machine in figures.
+// Statistics of a state machine, for status responses and metrics.
 import type { StoreStatus } from '../kv.js';
 import type { AlarmRow } from './codec.js';
 import type { State } from './state.js';
 
 export interface StateMachineStatus extends Omit<StoreStatus, 'hasLeader' | 'isLeader'> {
   readonly alarmRows: readonly AlarmRow[];
-  /** The table file, free pages included; sizeBytes is what is in use. */
+  /** The size of the backend file, including free pages. `sizeBytes` is the part in use. */
   readonly fileBytes: number;
   readonly keys: number;
-  /** Keys put and deleted since the tables were opened. */
+  /** The numbers of puts and deletes since the backend was opened. */
   readonly puts: number;
   readonly deletes: number;
   readonly leases: number;
   readonly watchers: number;
-  /** Writes applied but not handed to the tables yet. */
+  /** The number of writes that are applied but not yet passed to the backend. */
   readonly pendingOps: number;
 }
 
-/** @param quotaBytes told on; enforced by the proposer */
+/** @param quotaBytes only reported here; the proposer enforces it. */
 export function statusOf(state: State, quotaBytes: number, watchers: number): StateMachineStatus {
   const { keyspace, tables, compaction, buffer, leases } = state;
   const alarmRows = state.alarms.list();

@@ -1,28 +1,31 @@
-// When the leader compacts, and to what, by etcd's two policies. (Kubernetes API servers compact on their own; then this is
-// left off.)
+// etcd's periodic and revision auto-compaction modes. Auto-compaction is off under a Kubernetes API
+// server, which compacts the store itself.
 import assert from 'node:assert/strict';
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
 
 export type AutoCompactionPolicy =
-  /** Keep what the last `retentionMs` wrote. */
+  /** Retains the history of the last `retentionMs`. */
   | { readonly mode: 'periodic'; readonly retentionMs: number }
-  /** Keep the last `retentionRevisions`. */
+  /** Retains the last `retentionRevisions` revisions. */
   | { readonly mode: 'revision'; readonly retentionRevisions: number };
 
 const hourMs = 3_600_000;
 const revisionCheckEveryMs = 5 * 60_000;
-/** A periodic policy looks this often in each of its intervals. */
+/** The periodic mode samples the revision this many times per interval. */
 const checksPerInterval = 10;
 
-/** Pure: asked every `checkEveryMs`, told when a compaction went through. */
+/** Decides when to compact, without any I/O. Call `check` every `checkEveryMs`. */
 export class AutoCompaction {
   readonly checkEveryMs: number;
   readonly #policy: AutoCompactionPolicy;
-  /** Periodic: revisions seen at past checks, oldest first, as far back as the retention. */
+  /** Periodic mode: the revisions sampled within the retention period, oldest first. */
   #samples: number[] = [];
   #lastRevision = 0;
-  /** Periodic: no compaction before this. The first waits for the whole retention, later ones for an hour at most. */
+  /**
+   * Periodic mode: the earliest time of the next compaction. The first waits for the whole
+   * retention period, and later ones for at most an hour.
+   */
   #notBeforeMs: number;
 
   constructor(policy: AutoCompactionPolicy, nowMs: number) {
@@ -38,7 +41,7 @@ export class AutoCompaction {
     }
   }
 
-  /** The revision to compact at now, if any. */
+  /** Returns the revision to compact to now, if any. */
   check(nowMs: number, revision: number): number | undefined {
     const target =
       this.#policy.mode === 'revision'
@@ -48,7 +51,7 @@ export class AutoCompaction {
     return target;
   }
 
-  /** The compaction went through, or someone else had done it already. */
+  /** Records that the store is compacted to `revision`, by this member or by a client. */
   compacted(nowMs: number, revision: number): void {
     this.#lastRevision = revision;
     if (this.#policy.mode === 'periodic')
@@ -57,7 +60,7 @@ export class AutoCompaction {
 
   #oldestSample(retentionMs: number, revision: number): number {
     this.#samples.push(revision);
-    // The check at `retention` ago and all since: one more than the number of steps between.
+    // Keep the sample from `retentionMs` ago and all later ones, hence the extra one.
     const kept = Math.round(retentionMs / this.checkEveryMs) + 1;
     if (this.#samples.length > kept) this.#samples = this.#samples.slice(-kept);
     return this.#samples[0] ?? 0;
@@ -74,7 +77,10 @@ export interface Compacted {
   compact(revision: number): Promise<unknown>;
 }
 
-/** Every member keeps count, the one that leads compacts. Returns the function that stops it. */
+/**
+ * Starts auto-compaction and returns a function that stops it. Every member samples revisions, but
+ * only the leader compacts.
+ */
 export function startAutoCompaction(
   policy: AutoCompactionPolicy,
   clock: Clock,
@@ -85,7 +91,7 @@ export function startAutoCompaction(
     try {
       await store.compact(target);
     } catch (error) {
-      // 'compacted': somebody was quicker, which is as good. Anything else is tried again next time.
+      // 'compacted' counts as success. Any other error is retried at the next check.
       if (!(error instanceof StoreError) || error.code !== 'compacted') return;
     }
     state.compacted(clock.monotonic(), target);

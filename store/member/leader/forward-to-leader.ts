@@ -1,5 +1,5 @@
-// Brings a question to whoever leads, this member or another, and waits out elections. A question that was sent and not
-// answered is not sent again, unless it may be asked twice.
+// Routes a peer request to the leader, which may be this member, and retries across elections. A
+// request with an unknown outcome is retried only if it is idempotent.
 import type { Clock } from '../../../runtime/clock.js';
 import { timeoutMsOf } from '../../consensus/limits.js';
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
@@ -7,9 +7,11 @@ import type { Replica } from '../../consensus/replica.js';
 import { StoreError, type StoreErrorCode } from '../../errors.js';
 import type { SharedParts } from '../member-deps.js';
 
-/** Nobody has done anything yet: the next leader may be asked. */
+/** Errors that mean that the request was not processed, so it can be sent to the next leader. */
 const unanswered: readonly StoreErrorCode[] = ['not-leader', 'no-leader', 'leader-changed'];
-/** The leader may have done it: these may be done twice. Clients renew their leases all the time, also through an election. */
+/**
+ * Requests that are safe to repeat. Clients renew leases constantly, including during elections.
+ */
 const repeatable: readonly PeerRequest['type'][] = [
   'lease-renew',
   'lease-time-to-live',
@@ -19,8 +21,8 @@ const unknown: readonly StoreErrorCode[] = ['timeout', 'timeout-leader-lost'];
 const retryMs = 50;
 
 /**
- * Errors: those of the answer; 'timeout' when no leader answers; 'stopped'.
- * @param answer this member's own; throws 'not-leader' when it does not lead (any more)
+ * @param handleLocally handles the request on this member, or throws 'not-leader'.
+ * @throws the handler's StoreError, 'timeout' if no leader responds, or 'stopped'.
  */
 export async function askLeader(
   { replica, transport, clock, options }: SharedParts,

@@ -1,6 +1,7 @@
-// Leader: all that only a leader does. It times the leases, compacts by policy, and answers the other members' questions;
-// every member has one, which acts while the member leads. Leases live by the leader's clock alone, so it is the leader who
-// renews them and tells what is left; it proves that it leads first (etcd-io/etcd#20418).
+// The leader's duties: expiring leases, auto-compaction and handling peer requests. Every member
+// has one instance, which acts only while the member is the leader. Lease deadlines exist only on
+// the leader, so it handles renewals and TTL queries, after confirming its leadership
+// (etcd-io/etcd#20418).
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import { StoreError } from '../../errors.js';
 import type { Lease } from '../../kv.js';
@@ -42,7 +43,10 @@ export class Leader {
     this.#stopCompaction();
   }
 
-  /** Throws StoreError; 'not-leader' when the question is for the leader and this member is it not. */
+  /**
+   * Handles a peer request.
+   * @throws StoreError, with 'not-leader' if the request needs the leader and this member is not.
+   */
   answer(request: PeerRequest): Promise<PeerReply> {
     switch (request.type) {
       case 'lease-renew':
@@ -59,7 +63,7 @@ export class Leader {
   ): Promise<PeerReply> {
     if (request.type === 'lease-renew') return leaseReply(await this.#leases.renew(request.id), []);
     this.#checkLeads();
-    // Also: the lease of a grant acknowledged elsewhere must be visible here.
+    // This also makes a lease visible whose grant another member acknowledged.
     await this.#parts.replica.confirmRead();
     this.#checkLeads();
     const { leases } = this.#parts.machine;

@@ -1,7 +1,10 @@
-// LeaseKeeper: on the leader, turns lapsed leases into revoke commands and long ones into checkpoints. Expiry itself is a
-// log command, so every member deletes the keys in the same revision; only the deadlines live on one clock.
-// A leader that was paused may have been replaced meanwhile, and the leases renewed elsewhere: before a revoke it proves
-// that it leads, and the revoke goes into the log as this term's leader or not at all (etcd-io/etcd#20418).
+// On the leader, proposes revokes for expired leases and checkpoints for long ones. Expiry goes
+// through the log, so every member deletes the keys at the same revision. Only the deadlines depend
+// on the leader's clock.
+//
+// A paused leader may have been replaced, and its leases renewed elsewhere. It therefore confirms
+// its leadership before revoking, and proposes each revoke only for its own term
+// (etcd-io/etcd#20418).
 import type { Clock } from '../../../runtime/clock.js';
 import type { Replica } from '../../consensus/replica.js';
 import { StoreError } from '../../errors.js';
@@ -9,7 +12,7 @@ import type { Lease } from '../../kv.js';
 import { leaseCheckpointMsDefault } from '../../state/leases.js';
 
 const expiryEveryMs = 500;
-/** Revokes on their way at once (etcd's limit), so a wave of expiries cannot starve other writes. */
+/** Limits concurrent revokes as etcd does, so that mass expiry cannot starve other writes. */
 const revokesInFlightMax = 16;
 
 export class LeaseKeeper {
@@ -20,12 +23,15 @@ export class LeaseKeeper {
   readonly #revoking = new Set<bigint>();
   #cancel: () => void = () => undefined;
   #stopListening: () => void = () => undefined;
-  /** Of the leadership the deadlines are from; 0 = none. */
+  /** The term in which the deadlines were set, or 0 if this member is not the leader. */
   #leadingTerm = 0;
   #isConfirming = false;
   #checkpointedMs = 0;
 
-  /** @param electionMs added to every deadline when a new leader starts: clients could not renew during the election */
+  /**
+   * @param electionMs added to every deadline by a new leader, because clients could not renew
+   * during the election.
+   */
   constructor(
     replica: Replica,
     clock: Clock,
@@ -54,7 +60,7 @@ export class LeaseKeeper {
     this.#cancel();
   }
 
-  /** At once when this member begins or ceases to lead, so that grants of the first moments get their deadlines. */
+  /** Runs as soon as leadership changes, so that leases granted right afterwards get deadlines. */
   #noteLeadership(): void {
     const { isLeading, term: now } = this.#replica;
     const term = isLeading ? now : 0;
@@ -66,14 +72,15 @@ export class LeaseKeeper {
   }
 
   /**
-   * Starts the lease's time anew, as the leader. Errors: 'not-leader', 'lease-not-found'. What a checkpoint has noted for the
-   * next leader, or is about to note, is cleared on all members before the renewal is acknowledged: it would end the lease
-   * too early. The time is started first, so that no further checkpoint comes in between.
+   * Renews a lease on the leader. Any stored or pending checkpoint is cleared through the log
+   * before the renewal is acknowledged, because it would make the next leader expire the lease
+   * early. The deadline is reset first, so that no new checkpoint can come in between.
+   * @throws StoreError 'not-leader' or 'lease-not-found'.
    */
   async renew(id: bigint): Promise<Lease> {
     const { machine } = this.#replica;
     this.#checkLeads();
-    // The lease of a grant acknowledged elsewhere must be visible here.
+    // Make a lease visible whose grant another member acknowledged.
     await this.#replica.confirmRead();
     this.#checkLeads();
     const lease = machine.leases.renew(id);
@@ -105,7 +112,7 @@ export class LeaseKeeper {
       .then(() => {
         if (this.#leadingTerm === term) this.#revokeExpired(term);
       })
-      // Not the leader, or cut off: the next round sees.
+      // Leadership could not be confirmed. The next round tries again.
       .catch(() => undefined)
       .finally(() => {
         this.#isConfirming = false;
@@ -121,7 +128,7 @@ export class LeaseKeeper {
       this.#revoking.add(id);
       this.#replica
         .propose({ type: 'lease-revoke', id }, term)
-        // Refused or timed out: the lease is still expired, the next round tries again.
+        // If the revoke fails, the lease is still expired and the next round tries again.
         .catch(() => undefined)
         .finally(() => this.#revoking.delete(id))
         .catch(() => undefined);

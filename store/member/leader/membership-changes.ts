@@ -1,5 +1,5 @@
-// Changes of members, as the leader makes them for whichever member was asked: one after the other, since the leader alone
-// knows who is up (reconfiguration.ts) and how far a learner is. Each is answered with the list of all members after it.
+// Performs membership changes on the leader, one at a time. Only the leader knows which members are
+// reachable and how far a learner has caught up. Each response lists the resulting members.
 import { memberIdOf } from '../../consensus/identity.js';
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import type { ConfChange } from '../../consensus/raft/message.js';
@@ -18,7 +18,10 @@ export class MembershipChanges {
     this.#parts = parts;
   }
 
-  /** Throws StoreError; 'not-leader' when another leads. Who is there ('members') any member tells. */
+  /**
+   * Handles a membership request. Any member can serve 'members'.
+   * @throws StoreError, with 'not-leader' if a change is requested from a follower.
+   */
   answer(request: PeerRequest): Promise<PeerReply> {
     if (request.type === 'members') return Promise.resolve(this.#list());
     const result = this.#last.then(() => this.#run(request));
@@ -39,7 +42,7 @@ export class MembershipChanges {
         await this.#parts.writer.write(request, 'member');
         return this.#list();
       default:
-        throw new Error(`not about members: ${request.type}`);
+        throw new Error(`not a membership request: ${request.type}`);
     }
   }
 
@@ -82,7 +85,8 @@ export class MembershipChanges {
     try {
       await replica.proposeConfChange(change);
     } catch (error) {
-      // A change of the leader before was still under way. All it had begun is applied after a confirmed read.
+      // A change from the previous leader was still pending. It is applied after a linearizable
+      // read.
       if (!(error instanceof StoreError) || error.code !== 'too-many-requests') throw error;
       await replica.confirmRead();
       await replica.proposeConfChange(change);

@@ -1,16 +1,16 @@
-// When members may come, go and vote (etcd's --strict-reconfig-check): a change must never cost the cluster its quorum. Each change is judged
-// by the voters that there will be: enough of them must have started, and enough of them must be up.
+// Implements etcd's --strict-reconfig-check, which rejects membership changes that could lose the
+// quorum. A majority of the resulting voters must have started and must be reachable.
 import { StoreError, type StoreErrorCode } from '../../errors.js';
 import type { MemberInfo } from '../../member-api.js';
 
-/** As the leader, who asks, sees it. */
+/** The connectivity of the members as seen by the leader, `self`. */
 export interface Health {
   readonly self: bigint;
-  /** Undefined: messages do not reach it. */
+  /** Returns undefined if the member is unreachable. */
   readonly connectedForMs: (id: bigint) => number | undefined;
 }
 
-/** How far a learner's log is, and the leader's: indexes of the log. */
+/** The learner's match index and the leader's commit index. */
 export interface LogMatch {
   readonly learner: number;
   readonly leader: number;
@@ -18,10 +18,10 @@ export interface LogMatch {
 
 type Test = (member: MemberInfo) => boolean;
 
-/** A connection that holds for so long is more than an attempt. */
+/** A member counts as healthy once it has been connected for this long. */
 const healthySinceMs = 5_000;
 
-/** It has told its name, which it does as soon as it runs. */
+/** A member publishes its name as soon as it starts. */
 const hasStarted: Test = ({ name }) => name !== '';
 
 const isUp =
@@ -32,7 +32,7 @@ const isUp =
 const votersAmong = (members: readonly MemberInfo[]): readonly MemberInfo[] =>
   members.filter(({ isLearner }) => !isLearner);
 
-/** Refuses unless more than half of `total` are members that pass the test. */
+/** Throws unless the voters that satisfy `predicate` are a majority of `total`. */
 function demandQuorum(
   voters: readonly MemberInfo[],
   test: Test,
@@ -48,19 +48,22 @@ function memberOf(members: readonly MemberInfo[], id: bigint): MemberInfo {
   return member;
 }
 
-/** The new one is down until somebody starts it. Throws StoreError. */
+/** Checks a member addition, counting the new member as not started. Throws StoreError. */
 export function checkAdd(members: readonly MemberInfo[], isLearner: boolean, health: Health): void {
   const voters = votersAmong(members);
   const total = voters.length + 1;
   if (isLearner && voters.length < members.length) throw new StoreError('too-many-learners');
-  // There is no way from one member to three but by way of two.
+  // A single member must be able to grow to two in order to reach three.
   const isAlone = voters.length === 1;
   if (!isLearner && !(isAlone && voters.every(hasStarted)))
     demandQuorum(voters, hasStarted, total, 'not-enough-started');
   if (!isAlone) demandQuorum(voters, isUp(health), total, 'unhealthy');
 }
 
-/** Learners may always go, and who is down already takes nobody's vote away. Throws StoreError. */
+/**
+ * Checks a member removal. Removing a learner is always safe, and removing an unreachable voter
+ * does not reduce availability. Throws StoreError.
+ */
 export function checkRemove(members: readonly MemberInfo[], id: bigint, health: Health): void {
   if (memberOf(members, id).isLearner) return;
   const rest = votersAmong(members).filter((voter) => voter.id !== id);
@@ -69,7 +72,9 @@ export function checkRemove(members: readonly MemberInfo[], id: bigint, health: 
     demandQuorum(rest, isUp(health), rest.length, 'unhealthy');
 }
 
-/** `match`: undefined where the leader has not heard of the learner's log. Throws StoreError. */
+/**
+ * Checks a learner promotion. `match` is undefined if its progress is unknown. Throws StoreError.
+ */
 export function checkPromote(
   members: readonly MemberInfo[],
   id: bigint,

@@ -1,5 +1,5 @@
-// RunningReads: reads that take more than one turn of the event loop, and the revisions they read at. Nothing of those is
-// compacted, and the tables stay open, until they are done. They never wait for a client.
+// Tracks reads that span several event-loop iterations. Their revisions are not physically
+// compacted, and the backend stays open, until they finish. These reads never wait for a client.
 import { StoreError } from '../../errors.js';
 
 export class RunningReads {
@@ -7,7 +7,7 @@ export class RunningReads {
   #isClosed = false;
   #idleWaiters: (() => void)[] = [];
 
-  /** Infinity: there is none. */
+  /** Infinity if no read is active. */
   get oldestRevision(): number {
     let oldest = Infinity;
     for (const revision of this.#revisions.values()) oldest = Math.min(oldest, revision);
@@ -29,7 +29,7 @@ export class RunningReads {
     if (this.#isClosed) throw new StoreError('stopped');
   }
 
-  /** Ends them at their next slice. */
+  /** Makes active reads fail at their next slice. */
   close(): void {
     this.#isClosed = true;
   }

@@ -1,6 +1,6 @@
-// Compaction: refuses old revisions at once, removes their rows in the background, in small batches with pauses. Marks
-// in the meta table say what was asked for (before the work) and what is done (after), so an interrupted one goes on at
-// the next open. Which rows go: KeyIndex.compactKey.
+// MVCC compaction. Old revisions become unreadable immediately, and are deleted in the background
+// in small batches. The `meta` bucket records the scheduled and the finished revision, so an
+// interrupted compaction resumes at the next start. KeyIndex.compactKey decides what is deleted.
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
 import type { KeyHash } from './hash-kv.js';
@@ -16,7 +16,7 @@ const finishedKey = Buffer.from('finishedCompactRev');
 const hashesMax = 10;
 
 export interface CompactionMarks {
-  /** -1: never compacted (compacting at 0 is accepted once, as in etcd). */
+  /** -1 if the store was never compacted. As in etcd, compacting to 0 is accepted once. */
   readonly scheduled: number;
   readonly finished: number;
 }
@@ -46,7 +46,7 @@ export interface CompactionParts {
   readonly buffer: WriteBuffer;
   readonly clock: Clock;
   readonly reads: RunningReads;
-  /** HashKV: see hash-kv.ts. Undefined when the revision it is given changes meanwhile. */
+  /** Computes HashKV, or returns undefined if `compactRevision()` changes meanwhile. */
   readonly hash: (revision: number, compactRevision: () => number) => Promise<KeyHash | undefined>;
 }
 
@@ -63,7 +63,7 @@ export class Compaction {
   readonly #hash: CompactionParts['hash'];
   #hashing: { readonly revision: number; readonly done: Promise<void> } | undefined;
   #hashes: readonly KeyHash[] = [];
-  /** What nobody will compare: no hash is kept of it. */
+  /** The revision of a reset, for which no hash is needed. */
   #unhashed = -1;
   #isRunning = false;
   #isStopped = false;
@@ -81,17 +81,17 @@ export class Compaction {
     this.#scheduled = Math.max(start.marks.scheduled, start.marks.finished);
     this.#finished = start.marks.finished;
     if (this.#finished === this.#scheduled) return;
-    // It was interrupted: what its hash was made of is gone in part.
+    // Resume an interrupted compaction. It gets no hash, because some of its data is already gone.
     this.#isRunning = true;
     this.#pauseThen({ revision: this.#scheduled, nextKey: '' });
   }
 
-  /** Reads below this are refused; -1 before the first compaction. */
+  /** Reads below this revision are rejected. It is -1 before the first compaction. */
   get revision(): number {
     return this.#scheduled;
   }
 
-  /** Errors: 'compacted', 'future-revision'. */
+  /** @throws StoreError 'compacted' or 'future-revision'. */
   schedule(revision: number): void {
     if (revision <= this.#scheduled)
       throw new StoreError('compacted', { compactRevision: this.#scheduled });
@@ -101,19 +101,22 @@ export class Compaction {
     if (!this.#isRunning) this.#start();
   }
 
-  /** schedule() for a store that begins anew there: it has no other members whose hashes would be compared with its own. */
+  /** Like schedule(), but skips the hash. A store that is reset has no peers to compare it with. */
   beginAt(revision: number): void {
     this.#unhashed = revision;
     this.schedule(revision);
   }
 
-  /** Resolves when nothing is left to remove (etcd's physical compaction). */
+  /** Resolves when all compacted revisions have been deleted (etcd's physical compaction). */
   idle(): Promise<void> {
     if (this.#finished >= this.#scheduled) return Promise.resolve();
     return new Promise((resolve) => this.#idleWaiters.push(resolve));
   }
 
-  /** HashKV at a revision as it was before the compaction there, which changes it. Of the last ten, as in etcd. */
+  /**
+   * Returns the HashKV taken just before compacting to `revision`. As in etcd, the last ten are
+   * kept.
+   */
   async hashAt(revision: number): Promise<KeyHash | undefined> {
     if (this.#hashing?.revision === revision) await this.#hashing.done;
     return this.#hashes.find(({ hashRevision }) => hashRevision === revision);
@@ -142,14 +145,14 @@ export class Compaction {
       const hash = await this.#hash(revision, () => (this.#isStopped ? NaN : compactedAt));
       if (hash) this.#hashes = [...this.#hashes, hash].slice(-hashesMax);
     } catch {
-      // The store stops, or its disk failed: that is told elsewhere.
+      // The store is stopping or its disk has failed, which is reported elsewhere.
     }
   }
 
   #pauseThen(pass: Pass): void {
     this.#cancelPause = this.#clock.after(this.#pace.pauseMs, () => {
       this.#cancelPause = undefined;
-      // A read that began before this compaction was asked for still needs what it is to remove.
+      // Wait for reads that started earlier and still need the revisions that would be deleted.
       if (this.#reads.oldestRevision < pass.revision) this.#pauseThen(pass);
       else this.#runBatch(pass);
     });
@@ -172,7 +175,7 @@ export class Compaction {
     for (const key of keys) {
       rowsLeft -= this.#keyspace.compactKey(key, revision, rowsLeft);
       if (rowsLeft > 0) continue;
-      next = key; // it may have more to give
+      next = key; // This key may have more revisions to delete.
       break;
     }
     if (next === undefined) this.#finish(revision);

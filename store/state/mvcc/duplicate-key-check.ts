@@ -1,8 +1,9 @@
-// Refuses a branch of a transaction that could write a key twice, as etcd does: put it two times, or put and delete it.
+// Rejects a transaction branch that could put a key twice, or both put and delete it, as etcd does.
 //
-// Of a nested txn one branch runs, of two nested txns any two branches. So a branch is walked as its deletes, its nested
-// txns, then its puts, and each put must find its key as it was: not put and not deleted by anything walked before that can
-// run with it. That a nested txn may delete what an earlier one has put is etcd's rule, and follows from this order.
+// Only one branch of a nested transaction runs, but any branches of two nested transactions can run
+// together. A branch is walked in the order deletes, nested transactions, puts. Each put must not
+// be put or deleted by anything walked earlier that can run with it. This order reproduces etcd's
+// rule that a nested transaction may delete what an earlier one has put.
 import { StoreError } from '../../errors.js';
 import type { Op } from '../../kv.js';
 import { keyText, textRange, type TextRange } from '../../backend/sorted-map.js';
@@ -11,13 +12,13 @@ interface Branch {
   readonly puts: string[];
   readonly deletes: TextRange[];
   readonly txns: (readonly [Branch, Branch])[];
-  /** How many writes and branches are in it. */
+  /** The number of writes and branches that it contains. */
   size: number;
 }
 
-/** Throws StoreError. Takes n log² n of all writes, however they are nested. */
+/** Throws StoreError 'duplicate-key'. Takes O(n log² n) for n writes, however they are nested. */
 export function checkWrittenKeys(ops: readonly Op[]): void {
-  // One plain op cannot collide with anything: most txns of an API server end here.
+  // A single operation cannot conflict. Most transactions from an API server return here.
   if (ops.length === 0 || (ops.length === 1 && ops[0]?.type !== 'txn')) return;
   const keys: string[] = [];
   const branch = readBranch(ops, keys);
@@ -42,9 +43,9 @@ function readBranch(ops: readonly Op[], keys: string[]): Branch {
   return branch;
 }
 
-/** What was walked and can run together with what comes next. */
+/** The writes walked so far that can run together with the next ones. */
 class Writes {
-  /** All that the transaction puts anywhere, in order: a range is from the first of them that it holds to the last. */
+  /** All keys that the transaction puts, sorted. Delete ranges are mapped to index ranges in it. */
   readonly #keys: readonly string[];
   readonly #put = new Set<string>();
   readonly #deleted: Coverage;
@@ -57,7 +58,8 @@ class Writes {
   walk({ puts, deletes, txns }: Branch): void {
     for (const range of deletes) this.#count(range, 1);
     for (const [success, failure] of txns) {
-      // What one branch writes does not count for the other. The smaller one is set aside, so that no write is too often.
+      // The branches exclude each other. Undoing the smaller one bounds how often a write is
+      // undone.
       const [small, large] = success.size < failure.size ? [success, failure] : [failure, success];
       this.walk(small);
       this.#setAside(small);
@@ -89,7 +91,7 @@ class Writes {
     if (first < behind) this.#deleted.add(first, behind, times);
   }
 
-  /** How many keys come before it. */
+  /** Returns the number of keys that sort before `key`. */
   #placeOf(key: string): number {
     let [low, high] = [0, this.#keys.length];
     while (low < high) {
@@ -101,7 +103,7 @@ class Writes {
   }
 }
 
-/** How many ranges hold a place (a Fenwick tree of the places where ranges begin and end). */
+/** A Fenwick tree over range boundaries that counts the ranges containing an index. */
 class Coverage {
   readonly #sums: Int32Array;
 

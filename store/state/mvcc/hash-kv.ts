@@ -1,8 +1,10 @@
-// HashKV: one number for everything the keyspace holds up to a revision, equal on members that agree, however far each
-// one's background compaction has come. Byte for byte etcd's: CRC-32C over the bucket's name, then each row's key and
-// value. Of the rows up to the last compaction only those count that are their key's newest at the revision asked for, and
-// alive, so that it does not matter how many others are gone. etcd's quirk: where no key is alive at that revision, those
-// count that were at the compaction.
+// Computes etcd's HashKV, which is equal on consistent members regardless of how far their
+// background compactions have progressed. It is the CRC-32C of the bucket name, followed by each
+// entry's key and value.
+//
+// An entry at or below the compaction revision is hashed only if it is its key's latest live
+// version at the requested revision. As in etcd, if no key is live at that revision, the compaction
+// revision is used instead.
 import { setImmediate } from 'node:timers';
 import { crc32c } from '../../backend/crc32c.js';
 import { recordAt, type KeyIndex } from './key-index.js';
@@ -16,7 +18,7 @@ import type { WriteBuffer } from '../../backend/write-buffer.js';
 
 export interface KeyHash {
   readonly hash: number;
-  /** -1: never compacted. */
+  /** -1 if the store was never compacted. */
   readonly compactRevision: number;
   readonly hashRevision: number;
 }
@@ -32,8 +34,9 @@ export interface HashedState {
 }
 
 /**
- * Works in steps so that the event loop goes on; undefined when a compaction came in between, which spoils it. Error:
- * 'stopped'.
+ * Flushes pending writes and hashes the keyspace incrementally.
+ * @returns undefined if a concurrent compaction invalidated the hash.
+ * @throws StoreError 'stopped'.
  */
 export async function hashFlushed(
   { tables, buffer, keyspace, reads }: HashedState,
@@ -47,7 +50,7 @@ export async function hashFlushed(
     return compactRevision() !== compactedAt;
   };
   try {
-    // The revision may be one of an entry that is being applied: its rows go to the tables when all of it is.
+    // The revision may belong to a log entry that is still being applied and cannot be flushed yet.
     await buffer.whole();
     reads.check();
     await buffer.flush();
@@ -92,7 +95,7 @@ async function hashKeyspace(
   return hash;
 }
 
-/** The row is its key's newest at `revision`, and alive. (A tombstone AT the compaction stays, but is never hashed.) */
+/** Returns true if this is the key's latest live version at `revision`. Tombstones never count. */
 function isKept({ key, value }: TableRow, index: KeyIndex, revision: number): boolean {
   const { main, sub, tombstone } = parseRowKey(key);
   if (tombstone) return false;

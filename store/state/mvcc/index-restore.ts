@@ -1,5 +1,5 @@
-// What is read of the tables before a state machine can go on with them: the key index, and which keys each lease has. In
-// slices, since a million rows take seconds: at the start, and while a snapshot from the leader is taken in.
+// Rebuilds the key index and each lease's key set from the backend, at startup and when a snapshot
+// is received. It runs incrementally, because a million entries take seconds.
 import { KeyIndex } from './key-index.js';
 import { parseRowKey } from './revision.js';
 import { decodeKeyValue, decodeLease, tombstoneOf, type LeaseRow } from '../codec.js';
@@ -9,9 +9,9 @@ import type { TableName, TableRow, TablesView } from '../../backend/backend.js';
 
 export interface StoredKeys {
   readonly index: KeyIndex;
-  /** The newest one that a row has. */
+  /** The highest revision in the `key` bucket. */
   readonly revision: number;
-  /** What the rows take, as rowBytes() counts it. */
+  /** The total size of the entries, as estimated by estimateStoredBytes(). */
   readonly sizeBytes: number;
   readonly leases: readonly StoredLease[];
 }
@@ -20,7 +20,7 @@ export interface StoredLease extends LeaseRow {
   readonly keys: Set<string>;
 }
 
-/** The tables must not change meanwhile. */
+/** The backend must not change while this runs. */
 export function* readStoredKeys(
   tables: Pick<TablesView, 'scan'>,
   turnEffort: number,
@@ -41,7 +41,7 @@ export function* readStoredKeys(
   return { index, revision, sizeBytes, leases };
 }
 
-/** The rows say which lease a key has; which keys a lease has is rebuilt from them. */
+/** The backend stores each key's lease, so each lease's key set is derived from the index. */
 function* readLeases(
   tables: Pick<TablesView, 'scan'>,
   index: KeyIndex,
@@ -63,7 +63,7 @@ function* readLeases(
         next = key;
         return false;
       }
-      // A lease the table no longer has: its revoke was cut off before the keys' rows were.
+      // The lease can be missing if its revoke was persisted without the deletion of its keys.
       if (version > 0 && lease !== 0n) leases.get(lease)?.keys.add(key);
       return true;
     });
@@ -99,7 +99,10 @@ const pageBytes = 4096;
 const nodeOverheadBytes = 24;
 const inlineBytesMax = 2038;
 
-/** LMDB puts a row above half a page into whole pages of its own. An estimate, but the same on every machine. */
+/**
+ * Estimates an entry's size in LMDB, which stores values above half a page in overflow pages. The
+ * estimate is the same on every machine.
+ */
 export function rowBytes(keyLength: number, valueLength: number): number {
   const bytes = keyLength + valueLength + nodeOverheadBytes;
   if (bytes <= inlineBytesMax) return bytes;

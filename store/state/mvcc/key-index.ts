@@ -1,7 +1,12 @@
-// The key index: every key's revisions in memory, in key order, rebuilt from the key table at open. Values stay in
-// the tables. Invariant: a key's records ascend by (main, sub); the newest is inline, so a key written once costs one
-// small object. Read next: keyspace.ts.
-import { compareText, sortedMap, type SortedMap, type TextRange } from '../../backend/sorted-map.js';
+// The in-memory index of every key's revisions, in key order. It is rebuilt from the `key` bucket
+// at startup, and holds no values. A key's records ascend by (main, sub). The newest record is
+// stored inline, so a key that was written once costs one small object.
+import {
+  compareText,
+  sortedMap,
+  type SortedMap,
+  type TextRange,
+} from '../../backend/sorted-map.js';
 
 /** One revision of one key. */
 export interface KeyRecord {
@@ -11,11 +16,11 @@ export interface KeyRecord {
   /** 0 marks a tombstone. */
   readonly version: number;
   readonly lease: bigint;
-  /** What the row counts towards the store's size. */
+  /** The bytes that this revision contributes to the store's size. */
   readonly bytes: number;
 }
 
-/** A key: its newest record inline, the older ones (ascending) only while there are any. */
+/** A key with its newest record inline, and any older records in ascending order. */
 export interface KeyEntry extends KeyRecord {
   readonly key: string;
   readonly older: readonly KeyRecord[] | undefined;
@@ -37,7 +42,9 @@ export class KeyIndex {
 
   #liveCount = 0;
 
-  /** Keys that are there now: deleted ones are known until they are compacted, and not counted. */
+  /**
+   * The number of live keys. Deleted keys stay in the index until compaction but are not counted.
+   */
   get liveCount(): number {
     return this.#liveCount;
   }
@@ -46,7 +53,7 @@ export class KeyIndex {
     return this.#entries.get(key);
   }
 
-  /** `known` is the key's entry if the caller has just looked it up (undefined: there is none). */
+  /** @param known the key's existing entry, if the caller has already looked it up. */
   add(key: string, record: KeyRecord, known = this.get(key)): void {
     const { main, sub, create, version, lease, bytes } = record;
     this.#liveCount += Number(version > 0) - Number(known !== undefined && known.version > 0);
@@ -55,8 +62,9 @@ export class KeyIndex {
       this.#entries.set(key, first);
       return;
     }
-    const entry = known as MutableEntry; // as: entries are read-only to everyone but this class
-    // A literal takes room for one; push() on an empty array takes it for seventeen.
+    // Safe because entries are read-only only outside this class.
+    const entry = known as MutableEntry;
+    // A literal allocates one slot, whereas push() on an empty array allocates seventeen.
     if (entry.older === undefined) entry.older = [copyRecord(entry)];
     else entry.older.push(copyRecord(entry));
     entry.main = main;
@@ -67,23 +75,24 @@ export class KeyIndex {
     entry.bytes = bytes;
   }
 
-  /** Visits the range's keys in order until `visit` returns false. The index must not change meanwhile. */
+  /** Visits the keys in order until `visit` returns false. The index must not change meanwhile. */
   forRange(range: TextRange, visit: (entry: KeyEntry) => boolean): void {
     const { start, end } = range;
     if (end !== undefined && compareText(start, end) >= 0) return;
     const map = this.#entries;
     const last = end ?? map.maxKey();
     if (last === undefined) return;
-    // Not editRange(), which joins and parts nodes on its way, though nothing is edited.
+    // editRange() would merge and split nodes even though nothing is edited.
     map.forRange(start, last, end === undefined, (_, entry) =>
       visit(entry) ? undefined : stopVisit,
     );
   }
 
   /**
-   * Drops what a compaction at `revision` drops of this key and returns it, at most `limit` of the oldest: all before
-   * the newest record <= revision, and that one too when it is a tombstone before `revision` itself (etcd keeps one
-   * AT it, so that a watch from there still sees the delete).
+   * Removes and returns up to `limit` of the key's oldest records that a compaction at `revision`
+   * discards. These are all records before the newest one at or below `revision`, and that one too
+   * if it is a tombstone below `revision`. Like etcd, this keeps a tombstone at exactly `revision`,
+   * so that a watch from there sees the delete.
    */
   compactKey(key: string, revision: number, limit: number): readonly KeyRecord[] {
     const entry = this.#entries.get(key);
@@ -93,7 +102,7 @@ export class KeyIndex {
     const dropped = older.splice(0, Math.min(count, limit));
     if (older.length === 0) {
       entry.older = undefined;
-      // The tombstone goes last: without it the rows before it would come back to life.
+      // Remove the tombstone last, or the records before it would become visible again.
       if (count > dropped.length && dropped.length < limit) {
         this.#entries.delete(key);
         dropped.push(entry);
@@ -103,7 +112,7 @@ export class KeyIndex {
   }
 }
 
-/** How many of the key's records, from the oldest on, a compaction at `revision` drops. */
+/** Returns how many of the key's oldest records a compaction at `revision` discards. */
 export function droppable(entry: KeyEntry, revision: number): number {
   const older = entry.older ?? [];
   const isNewest = entry.main <= revision;
@@ -111,7 +120,7 @@ export function droppable(entry: KeyEntry, revision: number): number {
   const newest = isNewest ? entry : older[at];
   if (newest === undefined) return 0;
   if (newest.main < revision) return newest.version === 0 ? at + 1 : at;
-  // A put and its delete may share the revision (in two nested txns): a watch from there sees both.
+  // A put and a delete can share a revision in nested transactions. A watch from there sees both.
   let count = at;
   while (older[count - 1]?.main === revision) count--;
   return count;
@@ -119,7 +128,9 @@ export function droppable(entry: KeyEntry, revision: number): number {
 
 const stopVisit = { break: 0 };
 
-/** The record in force at `revision` (a tombstone counts), or nothing when the key came later. */
+/**
+ * Returns the record in effect at `revision`, possibly a tombstone, or undefined if there is none.
+ */
 export function recordAt(entry: KeyEntry, revision: number): KeyRecord | undefined {
   if (entry.main <= revision) return entry;
   if (entry.older === undefined) return undefined;
@@ -138,7 +149,7 @@ function lastAtOrBefore(records: readonly KeyRecord[], revision: number): number
   return low - 1;
 }
 
-/** Of a key's entry, too, and without its older records. */
+/** Copies a record, or the newest record of a KeyEntry without its older ones. */
 export function copyRecord({ main, sub, create, version, lease, bytes }: KeyRecord): KeyRecord {
   return { main, sub, create, version, lease, bytes };
 }

@@ -1,4 +1,5 @@
-// Visits keys as they were at a revision, in order and in slices (store/state/incremental.ts): what reads, compares and deletes have in common.
+// Iterates incrementally over the keys that are live at a revision. Ranges, compares and deletes
+// all use it.
 import type { KeyRange } from '../../kv.js';
 import { recordAt, type KeyEntry, type KeyIndex, type KeyRecord } from './key-index.js';
 import type { Spent, Steps } from '../incremental.js';
@@ -6,14 +7,14 @@ import { keyText, textRange, type TextRange } from '../../backend/sorted-map.js'
 
 export interface IndexedKeys {
   readonly index: KeyIndex;
-  /** What one slice may spend. */
+  /** The work budget of one slice. */
   readonly turnEffort: number;
 }
 
-/** Ends the visits. */
+/** Returned by a visitor to end the iteration. */
 export const stop = -1;
 
-/** Visits the live keys of a range at a revision, in order. A visit tells its effort, or `stop`. */
+/** Visits a range's live keys in order. `visit` returns its work units, or `stopIteration`. */
 export function* forLive(
   keys: IndexedKeys,
   query: KeyRange,
@@ -25,7 +26,7 @@ export function* forLive(
     const entry = keys.index.get(keyText(query.key));
     const record = entry && liveAt(entry, revision);
     const more = record !== undefined && entry !== undefined ? visit(entry, record) : 0;
-    // Paid before the next operation, not behind the last one: a read of one key takes one turn.
+    // Do not yield here, so that a single-key read finishes synchronously. The next operation does.
     spent.effort += 1 + more;
     return;
   }
@@ -38,7 +39,7 @@ export function* forLive(
   }
 }
 
-/** Gives the key to go on from. */
+/** Returns the key to resume from, or undefined if the iteration is complete. */
 function visitSlice(
   keys: IndexedKeys,
   range: TextRange,
@@ -73,7 +74,7 @@ export function liveRecord(
   return entry && liveAt(entry, revision);
 }
 
-/** The live record of a key at `revision`. */
+/** Returns the key's record at `revision`, unless it is a tombstone. */
 function liveAt(entry: KeyEntry, revision: number): KeyRecord | undefined {
   const record = recordAt(entry, revision);
   return record === undefined || record.version === 0 ? undefined : record;

@@ -1,6 +1,8 @@
-// The keyspace: keys, revisions and rows together. Reads at any kept revision; writes open a revision, add rows to it
-// and seal it. Invariant: the index holds exactly the rows of the key table plus those still in the write buffer, and
-// an open revision is sealed (or was never written to) before anything else happens. Read next: range.ts, txn.ts.
+// The MVCC keyspace. Reads can target any uncompacted revision. Writes add changes to an open
+// revision, which is then finalized.
+//
+// Invariants: the index holds exactly the entries of the `key` bucket plus those in the write
+// buffer, and an open revision with changes is finalized before the next command runs.
 import assert from 'node:assert/strict';
 import type { KeyRange, KeyValue, WatchEvent } from '../../kv.js';
 import type { KeyEntry, KeyIndex, KeyRecord } from './key-index.js';
@@ -22,10 +24,10 @@ import { TombstoneRows } from './tombstone-pool.js';
 import type { WriteBuffer } from '../../backend/write-buffer.js';
 
 const noBytes = new Uint8Array(0);
-/** Of writing a tombstone (see store/state/incremental.ts). */
+/** The work units for writing a tombstone. See incremental.ts. */
 const deleteEffort = 50;
 
-/** Told about every change of a key's newest lease, so that leases know their keys. */
+/** Notified when a key's lease changes, so that each lease knows its keys. */
 export interface LeaseAttachments {
   attach(lease: bigint, key: string): void;
   detach(lease: bigint, key: string): void;
@@ -45,18 +47,18 @@ export class Keyspace {
   readonly index: KeyIndex;
   readonly recent: RecentRevisions;
   readonly pageCounts = new PageCounts();
-  /** What one slice of a read or a write may spend (store/state/incremental.ts). */
+  /** The work budget of one slice of a read or write. See incremental.ts. */
   readonly turnEffort: number;
   readonly #tables: Tables;
   readonly #buffer: WriteBuffer;
   readonly #leases: LeaseAttachments;
   #revision: number;
-  /** Estimate of the bytes the rows take in the tables. */
+  /** An estimate of the space that the keyspace takes in the backend. */
   #sizeBytes: number;
   #openRows: RowEvent[] = [];
   #openBytes = 0;
   readonly #tombstones = new TombstoneRows();
-  /** Keys put and deleted since the start, for the metrics. */
+  /** The numbers of puts and deletes since startup, for metrics. */
   puts = 0;
   deletes = 0;
 
@@ -79,12 +81,12 @@ export class Keyspace {
     this.turnEffort = turnEffort;
   }
 
-  /** The current revision: the last one that is whole. */
+  /** The current revision, which is the last finalized one. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** As a txn sees it that is being run: its own revision, once it has written a row. */
+  /** The revision that a running transaction sees: the open one, once it has written anything. */
   get openRevision(): number {
     return this.#openRows.length > 0 ? this.#revision + 1 : this.#revision;
   }
@@ -93,23 +95,23 @@ export class Keyspace {
     return this.#sizeBytes;
   }
 
-  /** The key's newest record, unless deleted. */
+  /** Returns the key's newest record, or undefined if the key does not exist. */
   current(key: string): KeyEntry | undefined {
     const entry = this.index.get(key);
     return entry === undefined || entry.version === 0 ? undefined : entry;
   }
 
-  /** Reads a live record's row. */
+  /** Reads the key-value of a live record. */
   read(record: KeyRecord): KeyValue {
     const recent =
       this.recent.find(record.main, record.sub) ?? this.#openRow(record.main, record.sub);
     if (recent !== undefined) return recent;
     const row = this.#tables.get('key', rowKey(record.main, record.sub));
-    assert(row !== undefined, 'a row of the index is missing in the key table');
+    assert(row !== undefined, 'an indexed revision is missing from the key bucket');
     return decodeKeyValue(row);
   }
 
-  /** As read(), but from the index alone: no value. */
+  /** Like read(), but uses only the index and returns an empty value. */
   readWithoutValue(key: string, record: KeyRecord): KeyValue {
     return {
       key: keyBytes(key),
@@ -140,7 +142,7 @@ export class Keyspace {
     }
   }
 
-  /** Deletes the live keys of a range in key order; gives how many there were. */
+  /** Deletes the live keys of a range in key order, and returns their number. */
   *deleteRange(range: KeyRange, spent: Spent): Steps<number> {
     const found: KeyEntry[] = [];
     const visit = (entry: KeyEntry): number => found.push(entry) && 1;
@@ -149,7 +151,7 @@ export class Keyspace {
     return found.length;
   }
 
-  /** Of these keys, in this order, those that are there. */
+  /** Deletes those of `keys` that exist, in the order listed. */
   deleteKeys(keys: readonly string[], spent: Spent): Steps<void> {
     return this.#deleteAll(this.#present(keys), spent);
   }
@@ -180,13 +182,13 @@ export class Keyspace {
     if (lease !== 0n) this.#leases.detach(lease, key);
   }
 
-  /** The open revision as it will be sealed; undefined when no row was written. */
+  /** The open revision and its changes, or undefined if nothing has been written. */
   get open(): SealedRevision | undefined {
     const rows = this.#openRows;
     return rows.length === 0 ? undefined : { revision: this.#revision + 1, rows };
   }
 
-  /** Ends the open revision, which must have rows: from now on it is the current one. */
+  /** Makes the open revision the current one. */
   seal(): void {
     const rows = this.#openRows;
     this.#revision++;
@@ -196,7 +198,9 @@ export class Keyspace {
     this.#openBytes = 0;
   }
 
-  /** Compacts one key: drops at most `limit` index records and queues the removal of their rows. */
+  /**
+   * Removes up to `limit` compacted records of a key, and queues their deletion from the backend.
+   */
   compactKey(key: string, revision: number, limit: number): number {
     const dropped = this.index.compactKey(key, revision, limit);
     for (const { main, sub, version, bytes } of dropped) {

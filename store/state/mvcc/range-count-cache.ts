@@ -1,9 +1,9 @@
-// PageCounts: how many keys follow a page that was read. etcd's answer counts the whole range whatever its limit, so reading
-// a million keys page by page would count half a million of them each time. At one revision nothing changes: what was
-// counted for a page is known for the next.
+// Caches how many keys follow a page of a paginated range. etcd's response counts the whole range
+// regardless of the limit, so paging through a million keys would otherwise count half a million
+// per page on average. The count at a fixed revision never changes.
 import { keyText } from '../../backend/sorted-map.js';
 
-/** Counting fewer takes no time. */
+/** Smaller counts are cheap enough to recompute. */
 const countMin = 1_000;
 const pagesMax = 1_000;
 const keyBytesMax = 1_000;
@@ -14,7 +14,7 @@ interface Range {
 }
 
 export class PageCounts {
-  /** The oldest first. */
+  /** In insertion order, so the oldest is evicted first. */
   readonly #counts = new Map<string, number>();
 
   find({ key, end }: Range, revision: number): number | undefined {
@@ -22,10 +22,10 @@ export class PageCounts {
     return this.#counts.get(nameOf(keyText(key), end, revision));
   }
 
-  /** `left` keys follow `last` in the range at that revision. */
+  /** Records that `remaining` keys follow `last` in the range at this revision. */
   keep({ end }: Range, revision: number, last: Uint8Array, left: number): void {
     if (!end || left < countMin || last.length + end.length > keyBytesMax) return;
-    // The next page begins behind the last key.
+    // The next page starts immediately after the last key.
     this.#counts.set(nameOf(`${keyText(last)}\0`, end, revision), left);
     if (this.#counts.size <= pagesMax) return;
     const [oldest] = this.#counts.keys();
@@ -33,6 +33,6 @@ export class PageCounts {
   }
 }
 
-// The lengths keep apart what the texts alone would not.
+// The length prefix makes the result unique for any key bytes.
 const nameOf = (start: string, end: Uint8Array, revision: number): string =>
   `${revision} ${start.length} ${start}${keyText(end)}`;

@@ -1,5 +1,6 @@
-// Answers range queries over the keyspace, in etcd's order of steps: read, filter by revisions, sort, cut. Works in slices
-// (store/state/incremental.ts) at one revision: what is written meanwhile has a later one, and nothing is compacted under it (active-reads.ts).
+// Serves range queries in etcd's order: read, filter by revision, sort, limit. A query runs
+// incrementally at a fixed revision. Concurrent writes have later revisions, and ActiveReads holds
+// back compaction.
 import { StoreError } from '../../errors.js';
 import type { KeyValue, RangeQuery, RangeResult, SortTarget } from '../../kv.js';
 import { copyRecord, type KeyEntry, type KeyRecord } from './key-index.js';
@@ -8,7 +9,7 @@ import { forLive, stop } from './key-iterator.js';
 import { finish, rowEffort, sortInSteps, type Spent, type Steps } from '../incremental.js';
 import { compareText } from '../../backend/sorted-map.js';
 
-/** Throws 'compacted' or 'future-revision' when `revision` cannot be read. */
+/** Throws 'compacted' or 'future-revision' if `revision` cannot be read. */
 export function checkRevision(
   revision: number | undefined,
   current: number,
@@ -19,17 +20,19 @@ export function checkRevision(
   if (revision < compactRevision) throw new StoreError('compacted', { compactRevision });
 }
 
-/** What is left of a result when its key-values have been handed on. */
+/** A range result without its key-values, which were streamed to a callback. */
 export type RangeSummary = Omit<RangeResult, 'kvs'>;
 
 export type TakeKeyValues = (kvs: readonly KeyValue[]) => void;
 
-/** All in one turn. `query.revision` must have been checked; `now`: the revision that counts as the current one. */
+/**
+ * Runs a query synchronously. `query.revision` must be valid, and `now` is the current revision.
+ */
 export function runRange(keyspace: Keyspace, query: RangeQuery, now: number): RangeResult {
   return finish(collectRange(keyspace, query, now));
 }
 
-/** Told of each slice of a range that is collected; false: it is not to be kept. */
+/** Called with each slice of key-values. Returns false to omit the slice from the result. */
 export type KeepsKeyValues = (kvs: readonly KeyValue[]) => boolean;
 
 export function* collectRange(
@@ -47,7 +50,7 @@ export function* collectRange(
   return { ...summary, kvs: slices.length === 1 ? (slices[0] ?? []) : slices.flat() };
 }
 
-/** As runRange; `take` gets the key-values of each slice. */
+/** Runs a query incrementally, passing the key-values of each slice to `onKvs`. */
 export function* rangeSteps(
   keyspace: Keyspace,
   query: RangeQuery,
@@ -82,7 +85,7 @@ function* readInOrder(
   take: TakeKeyValues,
 ): Steps<Counted> {
   const wanted = query.countOnly ? 0 : limit;
-  // While a txn runs, its own revision still changes.
+  // A running transaction's own revision can still change, so its counts are not cached.
   const isFixed = at <= keyspace.revision;
   const known = isFixed ? keyspace.pageCounts.find(query, at) : undefined;
   let kvs: KeyValue[] = [];
@@ -109,15 +112,18 @@ function* readInOrder(
   return { more, count: total };
 }
 
-/** A key's record, as it was when it was found. */
+/** A matching key, with a copy of its record. */
 interface Found {
   readonly key: string;
   readonly record: KeyRecord;
-  /** Read only to be sorted by. */
+  /** Set only when sorting by value. */
   readonly kv: KeyValue | undefined;
 }
 
-/** Filters and sorting need all of the range; etcd's quirk: an order of 'none' sorts what the limit left. */
+/**
+ * Reads a range with filters or sorting. As in etcd, sort order 'none' sorts only what the limit
+ * leaves.
+ */
 function* readChosen(
   keyspace: Keyspace,
   query: RangeQuery,
@@ -192,7 +198,7 @@ const comparers: Readonly<Record<SortTarget, (a: Found, b: Found) => number>> = 
   value: (a, b) => Buffer.compare(a.kv?.value ?? noBytes, b.kv?.value ?? noBytes),
 };
 
-/** Equal ones stay in key order (etcd promises nothing about them). */
+/** Ties stay in key order, although etcd does not guarantee that. */
 function sortFound(
   found: readonly Found[],
   { target, order }: NonNullable<RangeQuery['sort']>,

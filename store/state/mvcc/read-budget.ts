@@ -1,14 +1,14 @@
-// ReadTurns: what all reads take of one turn of the event loop together. Long ones go on one after the other, a slice a turn; of those
-// that come at one time only as many begin as fill the turn.
+// Limits the work that all reads together do in one event-loop iteration. Long reads run one slice
+// per iteration in round-robin order, and new reads start only while the budget lasts.
 import { oneATurn, type Defer } from '../incremental.js';
 
 export class ReadTurns {
-  /** Runs one of its tasks a turn. */
+  /** Runs one scheduled task per event-loop iteration. */
   readonly defer: Defer;
   readonly #effortMax: number;
   #effort = 0;
 
-  /** `effortMax`: of one turn (store/state/incremental.ts). */
+  /** @param maxWork the work budget of one iteration. See incremental.ts. */
   constructor(defer: Defer, effortMax: number) {
     this.defer = oneATurn(defer);
     this.#effortMax = effortMax;
@@ -19,8 +19,9 @@ export class ReadTurns {
   }
 
   /**
-   * Undefined: a long read may begin now. Else when it may. Nobody notes when a turn ends, which would cost every short
-   * read: one in hundreds waits for a turn in vain.
+   * Returns undefined if a long read may start now, or else a promise that resolves when it may.
+   * The budget is not reset on every iteration, because that would slow down all short reads. As a
+   * result, one read in several hundred waits unnecessarily.
    */
   next(): Promise<void> | undefined {
     if (this.#effort < this.#effortMax) return undefined;

@@ -1,10 +1,10 @@
-// The newest revisions' rows in memory, decoded: watchers read them from here, and reads find what LMDB has not
-// committed yet. Invariant: holds a gapless run of revisions up to the current one; a revision leaves only after it is
-// committed to the tables. Bounded by count and bytes once committed.
+// An in-memory cache of the decoded changes of recent revisions. It serves watchers, and reads of
+// data that the backend has not committed yet. It holds a contiguous run of revisions up to the
+// current one. Count and size limits apply, but only committed revisions are evicted.
 import assert from 'node:assert/strict';
 import type { KeyValue, WatchEvent } from '../../kv.js';
 
-/** One row as the watch hub shows it; prevKv is looked up once, when the first watcher asks. */
+/** One change to a key. `eventWithPrevious` is filled in when a watcher first needs prevKv. */
 export interface RowEvent {
   readonly key: string;
   readonly event: WatchEvent;
@@ -19,32 +19,32 @@ export interface RecentLimits {
 export const recentLimitsDefault: RecentLimits = { revisionsMax: 10_000, bytesMax: 16 * 2 ** 20 };
 const rowOverheadBytes = 300;
 
-/** What one row takes of the limit. */
+/** Returns the bytes that one change counts against the size limit. */
 export const recentBytesOf = (key: string, value: Uint8Array): number =>
   rowOverheadBytes + key.length + value.length;
 
 interface Slot {
-  /** Index = sub revision. */
+  /** Indexed by sub-revision. */
   readonly rows: readonly RowEvent[];
   readonly bytes: number;
 }
 
 export class RecentRevisions {
   readonly #limits: RecentLimits;
-  /** Index = revision - #base; the slots before #first are spent and cut off now and then. */
+  /** Indexed by revision - #base. Slots before #first are evicted, and are periodically removed. */
   #slots: Slot[] = [];
   #base: number;
   #first: number;
   #bytes = 0;
 
-  /** Holds what comes after `revision`. */
+  /** Starts empty. The first revision to add is `revision` + 1. */
   constructor(revision: number, limits: RecentLimits) {
     this.#limits = limits;
     this.#first = revision + 1;
     this.#base = revision + 1;
   }
 
-  /** The oldest revision from which on everything is here. */
+  /** The oldest cached revision. */
   get first(): number {
     return this.#first;
   }
@@ -54,8 +54,9 @@ export class RecentRevisions {
   }
 
   /**
-   * `revision` is the one after the last added.
-   * @param bytes the sum of recentBytesOf(), counted as they came: there may be a million
+   * Adds the next revision.
+   * @param bytes the sum of recentChangeBytes(). The caller accumulates it, because a revision can
+   * have a million changes.
    */
   add(revision: number, rows: readonly RowEvent[], bytes: number): void {
     assert(revision === this.#base + this.#slots.length, 'revisions have no gaps');
@@ -71,7 +72,7 @@ export class RecentRevisions {
     return this.rows(revision)?.[sub]?.event.kv;
   }
 
-  /** Drops what exceeds the limits, but nothing newer than `committedRevision`. */
+  /** Evicts revisions that exceed the limits, but none newer than `committedRevision`. */
   trim(committedRevision: number): void {
     const { revisionsMax, bytesMax } = this.#limits;
     const end = this.#base + this.#slots.length;

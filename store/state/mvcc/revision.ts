@@ -1,5 +1,5 @@
-// Row keys of the key table, as etcd's backend has them: main revision (8 bytes, big-endian), '_', sub revision
-// (8 bytes); a tombstone's key ends in 't'. Bytewise order is revision order.
+// Encodes the keys of the `key` bucket as etcd does: an 8-byte big-endian main revision, '_', an
+// 8-byte sub-revision, and a final 't' for a tombstone. Byte order is revision order.
 import assert from 'node:assert/strict';
 import { readCounter } from '../../backend/counter.js';
 

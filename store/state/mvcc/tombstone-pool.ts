@@ -1,5 +1,6 @@
-// The rows that deletes leave. Those of one revision go together when it is compacted, so they share memory: a delete of half
-// a million keys would else leave as many buffers for the garbage collector to follow, and writes would wait for it.
+// Allocates tombstone values from shared slabs. The tombstones of one revision are compacted
+// together, so they can share memory. Otherwise, deleting half a million keys would create as many
+// buffers, and garbage collection would delay writes.
 import { Buffer } from 'node:buffer';
 import { tombstoneHead } from '../codec.js';
 
@@ -9,7 +10,7 @@ export class TombstoneRows {
   #slab = Buffer.alloc(0);
   #at = 0;
 
-  /** Of a row: the deleted key alone, which its last bytes are. */
+  /** Returns the encoded tombstone for `key`, which ends with the key's bytes. */
   value(key: string): Uint8Array {
     const head = tombstoneHead(key.length);
     const size = head.length + key.length;
@@ -21,14 +22,14 @@ export class TombstoneRows {
     return this.#slab.subarray(start, this.#at);
   }
 
-  /** What comes now is of another revision. */
+  /** Starts a new slab for the next revision. */
   next(): void {
     if (this.#slab.length === 0) return;
     this.#slab = Buffer.alloc(0);
     this.#at = 0;
   }
 
-  /** A single one takes what it needs, many get more and more at once. */
+  /** Slabs start at the exact size needed and double up to the limit. */
   #grow(size: number): void {
     const bytes = Math.max(size, Math.min(2 * this.#slab.length, slabBytesMax));
     this.#slab = Buffer.allocUnsafeSlow(bytes);

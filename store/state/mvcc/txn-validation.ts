@@ -1,17 +1,22 @@
-// Static checks of a transaction: what can be refused without looking at the data. Both branches count, whether or not
-// they would run. The proposer calls this with its limit before proposing; apply calls it again without one.
+// Validates a transaction without looking at any data. Both branches are checked, regardless of
+// which one would run. The proposer validates with its operation limit, and apply validates again
+// without one.
 import { StoreError } from '../../errors.js';
 import type { Op, Txn } from '../../kv.js';
 import { checkWrittenKeys } from './duplicate-key-check.js';
 
-/** Throws StoreError. A nested txn may have `opsMax` less the size of what is around it. */
+/**
+ * Throws StoreError if invalid. A nested transaction's limit is `maxOps` minus its parent's size.
+ */
 export function checkTxn(txn: Txn, opsMax = Infinity): void {
   checkOps(txn, opsMax);
   checkWrittenKeys(txn.success);
   checkWrittenKeys(txn.failure);
 }
 
-/** Nothing in it writes: its direct ops are all ranges (a nested txn counts as a write, as in etcd). */
+/**
+ * Returns true if all operations are ranges. As in etcd, a nested transaction counts as a write.
+ */
 export function isReadOnly(txn: Txn): boolean {
   return [...txn.success, ...txn.failure].every((op) => op.type === 'range');
 }
@@ -41,7 +46,7 @@ function checkOp(op: Op, opsMax: number): void {
       checkOps(op.txn, opsMax);
       return;
     default:
-      // An op without a variant cannot come from TypeScript, but it can from the log's bytes.
+      // The types rule out an unknown operation, but a log entry can still contain one.
       op satisfies never;
       throw new StoreError('key-not-found');
   }
@@ -50,7 +55,7 @@ function checkOp(op: Op, opsMax: number): void {
 const sortTargets: readonly string[] = ['key', 'version', 'create', 'mod', 'value'];
 const sortOrders: readonly string[] = ['none', 'ascend', 'descend'];
 
-/** Throws StoreError: no key, or a sort nobody knows. */
+/** Throws StoreError if the key is empty or the sort option is unknown. */
 export function checkRangeQuery(query: {
   readonly key: Uint8Array;
   readonly sort?: { readonly target: string; readonly order: string };

@@ -1,6 +1,7 @@
-// Runs a transaction against the keyspace. Compares (nested ones too) see the state before it and fix which branches
-// run; those are checked wholly before the first write, so a failing txn leaves no trace; then the ops run in order,
-// each seeing the writes before it. In slices (store/state/incremental.ts): nothing else writes until it is done. Static checks: txn-validation.ts.
+// Runs a transaction against the keyspace. All compares, including nested ones, see the state
+// before the transaction and select the branches. Those branches are fully checked before the first
+// write, so a failed transaction has no effect. The operations then run in order, each seeing
+// earlier writes. This is incremental, but no other write runs until it finishes.
 import { StoreError } from '../../errors.js';
 import type {
   Compare,
@@ -24,13 +25,13 @@ export interface TxnContext {
   readonly keyspace: Keyspace;
   readonly compactRevision: number;
   readonly hasLease: (id: bigint) => boolean;
-  /** The revision that counts as the current one: for a txn that writes, its own once it has written. */
+  /** Returns the current revision, which is the transaction's own once it has written anything. */
   readonly now: () => number;
-  /** What its ranges read. May throw to end a txn without writes. */
+  /** Filters the key-values that are read. It may throw to abort a read-only transaction. */
   readonly keeps?: KeepsKeyValues | undefined;
 }
 
-/** Throws StoreError, and then has changed nothing. The caller seals the revision. */
+/** If this throws StoreError, nothing has changed. The caller finalizes the revision. */
 export function* txnSteps(context: TxnContext, txn: Txn, spent: Spent): Steps<TxnResult> {
   const plan = yield* planTxn(context, txn, spent);
   for (const op of plan.ops) checkPlanned(context, op);
@@ -39,7 +40,7 @@ export function* txnSteps(context: TxnContext, txn: Txn, spent: Spent): Steps<Tx
 
 type PlainOp = Exclude<Op, { type: 'txn' }>;
 
-/** Which branch runs, and of nested txns in it which. */
+/** The selected branch of a transaction, with its nested transactions resolved as well. */
 interface Plan {
   readonly type: 'plan';
   readonly succeeded: boolean;
@@ -57,7 +58,10 @@ function* planTxn(context: TxnContext, txn: Txn, spent: Spent): Steps<Plan> {
   return { type: 'plan', succeeded, ops };
 }
 
-/** Of one key, while there is room in this turn: most compares are such, and a generator costs more than the look. */
+/**
+ * A fast path for single-key compares, for which a generator would cost more than the lookup.
+ * Returns undefined if it does not apply or the slice's budget is exhausted.
+ */
 function holdsNow(
   { keyspace, now }: TxnContext,
   compare: Compare,
@@ -150,7 +154,7 @@ function* runPlan(context: TxnContext, plan: Plan, spent: Spent): Steps<TxnResul
 
 function* runOp({ keyspace, now, keeps }: TxnContext, op: PlainOp, spent: Spent): Steps<OpResult> {
   const collect = (query: RangeQuery): Steps<RangeResult> => {
-    // No need to read what is not kept.
+    // Skip reading values that would be discarded.
     const wanted = keeps?.([]) === false ? { ...query, countOnly: true } : query;
     return collectRange(keyspace, wanted, now(), spent, keeps);
   };
@@ -169,7 +173,7 @@ function* runOp({ keyspace, now, keeps }: TxnContext, op: PlainOp, spent: Spent)
   }
 }
 
-/** Gives back the old value if it is wanted. */
+/** Returns the previous key-value if the request asks for it. */
 function runPut(keyspace: Keyspace, op: PutOp, spent: Spent): { prevKv?: KeyValue | undefined } {
   const needsOld = op.prevKv || op.ignoreValue || op.ignoreLease;
   const entry = needsOld ? keyspace.current(keyText(op.key)) : undefined;

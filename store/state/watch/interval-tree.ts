@@ -1,6 +1,7 @@
-// Finds the items whose key range holds a key: ranges sorted by start, each middle of a (sub)array knowing the greatest
-// end in it (an interval tree laid over an array). Equal ranges share one node, so a thousand watchers of one prefix
-// cost one comparison. Rebuilt lazily: changes are rarer than lookups.
+// An interval tree that finds the items whose key range contains a key. It is an array sorted by
+// range start, in which the midpoint of each subarray records that subarray's greatest end. Equal
+// ranges share a node, so a thousand watchers of one prefix cost one comparison. The tree is
+// rebuilt lazily, because changes are rarer than lookups.
 import { compareText, type TextRange } from '../../backend/sorted-map.js';
 
 interface Group<T> {
@@ -11,7 +12,7 @@ interface Group<T> {
 export class IntervalIndex<T> {
   readonly #groups = new Map<string, Group<T>>();
   #sorted: readonly Group<T>[] | undefined;
-  /** At each middle: the greatest end below it; undefined = no end. */
+  /** The greatest end in each midpoint's subtree. Undefined means unbounded. */
   #greatestEnd: (string | undefined)[] = [];
 
   add(range: TextRange, item: T): void {
@@ -32,7 +33,7 @@ export class IntervalIndex<T> {
     this.#sorted = undefined;
   }
 
-  /** Visits every item whose range holds `key`. */
+  /** Visits every item whose range contains `key`. */
   forKey(key: string, visit: (item: T) => void): void {
     if (this.#groups.size === 0) return;
     const sorted = (this.#sorted ??= this.#build());
@@ -81,7 +82,7 @@ function laterEnd(a: string | undefined, b: string | undefined): string | undefi
   return a > b ? a : b;
 }
 
-/** The start's length in front makes the name unique whatever bytes the keys have. */
+/** The length prefix makes the result unique for any key bytes. */
 function nameOf({ start, end }: TextRange): string {
   return end === undefined ? `${start.length}+${start}` : `${start.length} ${start}${end}`;
 }

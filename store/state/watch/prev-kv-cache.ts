@@ -1,5 +1,6 @@
-// What a row's key held before it (prevKv), looked up for the first watcher that asks and shared with those that ask in the same turn.
-// Recent rows are kept for long, and counted without it.
+// Looks up an event's prevKv for the first watcher that needs it, and shares it with the other
+// watchers in the same synchronous run. It is then released, because recent events are retained for
+// a long time and their size limit does not count it.
 import type { WatchEvent } from '../../kv.js';
 import { recordAt } from '../mvcc/key-index.js';
 import type { Keyspace } from '../mvcc/keyspace.js';
@@ -15,7 +16,10 @@ const largeBytes = 16 * 1024;
 
 export class PreviousValues {
   #found: RowEvent[] = [];
-  /** Large ones, for as long as a watcher has them: many may read the same history. */
+  /**
+   * Large events stay shared while any watcher holds them, because many may replay the same
+   * history.
+   */
   readonly #large = new WeakMap<RowEvent, WeakRef<WatchEvent>>();
   #effort = 0;
 
@@ -33,7 +37,7 @@ export class PreviousValues {
     return (row.eventWithPrevious = event);
   }
 
-  /** Of what was looked up since this was asked last (store/state/incremental.ts). */
+  /** Returns and resets the work units spent on lookups. */
   takeEffort(): number {
     const effort = this.#effort;
     this.#effort = 0;

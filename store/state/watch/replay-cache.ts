@@ -1,5 +1,5 @@
-// ReplayedRows: rows that watches read from the tables. Many that begin at one revision read the same ones and keep them for their
-// clients: a large row is there once, for as long as any of them has it.
+// Deduplicates large events that watchers replay from the backend. Watchers that start at the same
+// revision share one copy of each, for as long as any of them holds it.
 import type { WatchEvent } from '../../kv.js';
 import type { RowEvent } from '../mvcc/recent-revisions.js';
 import { parseRowKey } from '../mvcc/revision.js';
@@ -8,7 +8,7 @@ import { keyText } from '../../backend/sorted-map.js';
 import type { TableRow } from '../../backend/backend.js';
 
 const rowsMax = 1_000;
-/** Small ones are not worth the search. */
+/** Smaller values are not worth a lookup. */
 const largeBytes = 16 * 1024;
 
 export class ReplayedRows {

@@ -1,6 +1,7 @@
-// Carries every sealed revision to the watchers it concerns. Invariant: a watcher sees each revision from its start on
-// exactly once, whole and in order, whether it came live or from history: all moves between the two happen within one
-// turn, at a revision boundary. Slow consumers cost a bounded queue, then nothing until they pull again.
+// Delivers each revision to the watchers of its keys. A watcher sees every revision from its start
+// exactly once, complete and in order, whether live or replayed from history, because it switches
+// between synced and unsynced synchronously at a revision boundary. A slow consumer costs one
+// bounded queue, and nothing more until it reads again.
 import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers';
 import { StoreError } from '../../errors.js';
@@ -16,25 +17,25 @@ import { inRange } from '../../backend/sorted-map.js';
 import type { Tables } from '../../backend/backend.js';
 import { Watcher, type WatcherLimits, type WatcherSource } from './watcher.js';
 
-/** One step of reading history holds the event loop no longer than this allows (a few ms). */
+/** These limits keep one replay step to a few milliseconds. */
 const replayRowsMax = 2_000;
 const replayBytesMax = 4 * 2 ** 20;
-/** Of finding out whom a row concerns (store/state/incremental.ts), and of going to the next revision. */
+/** The work units for matching one change against watchers, and for advancing one revision. */
 const offerEffort = 6;
 const revisionEffort = 20;
 
-/** What watches are served from. */
+/** The state that watches are served from. */
 export interface WatchedState {
   readonly keyspace: Keyspace;
   readonly tables: Tables;
-  /** Its revision: reads below it are refused. */
+  /** Watches that start below this revision fail with 'compacted'. */
   readonly compaction: { readonly revision: number };
 }
 
 export class WatchHub implements WatcherSource {
   #state: WatchedState;
   readonly #limits: WatcherLimits & { readonly watchersMax: number };
-  /** Each with what takes its listener off the caller's signal. */
+  /** Maps each watcher to a function that removes its abort listener. */
   readonly #all = new Map<Watcher, () => void>();
   readonly #byKey = new Map<string, Set<Watcher>>();
   readonly #byRange = new IntervalIndex<Watcher>();
@@ -42,7 +43,7 @@ export class WatchHub implements WatcherSource {
   readonly #previous = new PreviousValues();
   readonly #replayed = new ReplayedRows();
   #progressScheduled = false;
-  /** Some of a revision's rows have been offered: nobody may join for the rest of them. */
+  /** True while a revision is partially offered. No watcher may become synced during that time. */
   #isPublishing = false;
   #isClosed = false;
 
@@ -59,7 +60,7 @@ export class WatchHub implements WatcherSource {
     return this.#all.size;
   }
 
-  /** The position is taken now, not at the first pull. */
+  /** Creates a watcher. Its start revision is fixed now, not at the first read. */
   watch(query: WatchQuery, signal: AbortSignal): Watcher {
     const current = this.#state.keyspace.revision;
     const watcher = new Watcher(query, query.startRevision || current + 1, this.#limits, this);
@@ -75,8 +76,8 @@ export class WatchHub implements WatcherSource {
   }
 
   /**
-   * Offers a revision's rows to the watchers they concern, in slices, then calls `seal` and hands them over: in one turn, so
-   * that nobody hears of a revision that cannot be read.
+   * Offers a revision's changes to the matching watchers incrementally. It then calls `finalize`
+   * and delivers them synchronously, so that no watcher sees a revision that cannot be read yet.
    */
   *publish({ revision, rows }: SealedRevision, seal: () => void): Steps<void> {
     const touched: Watcher[] = [];
@@ -142,8 +143,8 @@ export class WatchHub implements WatcherSource {
   }
 
   /**
-   * A later state has taken the place of this one, and what happened in between was published by nobody: every watch reads
-   * it from there, from its own next revision on (etcd's rule after a snapshot).
+   * Switches to the state from a snapshot. The skipped revisions were never published, so as in
+   * etcd, every watcher becomes unsynced and replays them from the new backend.
    */
   install(state: WatchedState): void {
     const next = this.#state.keyspace.revision + 1;
@@ -160,7 +161,7 @@ export class WatchHub implements WatcherSource {
     }
   }
 
-  /** Reads history for a watcher whose consumer waits, until there is something for it or it is synced again. */
+  /** Replays history for a watcher with a waiting consumer, until it has an event or is synced. */
   #resume(watcher: Watcher): void {
     if (this.#isClosed || !isBehind(watcher)) return;
     this.replay(watcher);
@@ -171,13 +172,13 @@ export class WatchHub implements WatcherSource {
     } else if (this.#awaitingProgress.size > 0) this.#scheduleProgress();
   }
 
-  /** Every watch ends with 'stopped'. */
+  /** Ends every watch with 'stopped'. */
   close(): void {
     this.#isClosed = true;
     for (const watcher of [...this.#all.keys()]) watcher.end(new StoreError('stopped'));
   }
 
-  /** Or not yet: a watcher that is not synced comes again, a turn later. */
+  /** Makes a watcher synced. During a publish it stays unsynced, and tries again later. */
   #sync(watcher: Watcher): void {
     if (this.#isPublishing) return;
     watcher.isSynced = true;
@@ -191,7 +192,9 @@ export class WatchHub implements WatcherSource {
     else this.#byKey.set(start, new Set([watcher]));
   }
 
-  /** A revision too long for one turn stays with the watcher as far as it has come. */
+  /**
+   * Replays from memory. If a revision exceeds the budget, the watcher keeps its partial progress.
+   */
   #replayRecent(watcher: Watcher): void {
     const { revision: current, recent, turnEffort } = this.#state.keyspace;
     this.#previous.takeEffort();
@@ -213,7 +216,7 @@ export class WatchHub implements WatcherSource {
     }
   }
 
-  /** What is older than the recent revisions is in the tables: those leave memory only once committed. */
+  /** Replays from the backend, which has every revision that was evicted from memory. */
   #replayTables(watcher: Watcher): void {
     const { recent, turnEffort } = this.#state.keyspace;
     const recentFirst = recent.first;
@@ -236,7 +239,7 @@ export class WatchHub implements WatcherSource {
         bytes >= 2 * replayBytesMax ||
         effort > 2 * turnEffort
       ) {
-        // A revision too long for one turn: the watcher keeps what it has of it.
+        // This revision exceeds the budget, so resume within it in the next step.
         watcher.positionSub = sub;
         return;
       }
@@ -254,7 +257,7 @@ export class WatchHub implements WatcherSource {
   #scheduleProgress(): void {
     if (this.#progressScheduled) return;
     this.#progressScheduled = true;
-    // After this turn's writes: a burst of revisions makes one mark.
+    // Deferring coalesces a burst of revisions into one progress notification.
     setImmediate(() => {
       this.#progressScheduled = false;
       const revision = this.#state.keyspace.revision;
@@ -272,7 +275,7 @@ function endOnAbort(watcher: Watcher, signal: AbortSignal): () => void {
   const abort = (): void => {
     watcher.end(undefined);
   };
-  setMaxListeners(0, signal); // many watches may share one signal; that is no leak
+  setMaxListeners(0, signal); // Many watches may share one signal, which is not a leak.
   signal.addEventListener('abort', abort, { once: true });
   return () => {
     signal.removeEventListener('abort', abort);

@@ -1,6 +1,7 @@
-// One watch: a bounded queue of whole revisions between the hub and a consumer that pulls. Synced: the hub offers it
-// each new revision. Unsynced (started in the past, or its queue ran over): it takes nothing from the hub and, when
-// its queue is empty, reads history from `position` on until it has caught up. Read next: watch-hub.ts.
+// One watch: a bounded queue of complete revisions between the WatchHub and a consumer. A synced
+// watcher is offered each new revision. A watcher is unsynced if it started in the past or its
+// queue overflowed. Whenever its queue is empty, it then replays history from `position` until it
+// has caught up.
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers';
 import type { StoreError } from '../../errors.js';
@@ -19,16 +20,18 @@ export const watcherLimitsDefault: WatcherLimits = {
   queueBytesMax: 8 * 2 ** 20,
 };
 
-/** What a watcher needs of the hub. */
+/** The part of the WatchHub that a watcher uses. */
 export interface WatcherSource {
-  /** The newest revision; synced watchers have been offered everything up to it. */
+  /** The current revision. Synced watchers have been offered everything up to it. */
   readonly revision: number;
-  /** Fills the queue from history, moves the position, makes the watcher synced when it has caught up. */
+  /**
+   * Fills the queue from history, advances the position, and syncs the watcher if it has caught up.
+   */
   replay(watcher: Watcher): void;
-  /** A progress mark is wanted once everything is quiet. */
+  /** Requests a progress notification for a watcher that has no events to deliver. */
   awaitProgress(watcher: Watcher): void;
   withPrevious(row: RowEvent): WatchEvent;
-  /** Its queue ran over: it is to be offered nothing more. */
+  /** Stops offering new revisions to a watcher whose queue overflowed. */
   unsync(watcher: Watcher): void;
   remove(watcher: Watcher): void;
 }
@@ -46,11 +49,11 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
   readonly startRevision: number;
   readonly wantsProgress: boolean;
   isSynced = false;
-  /** While unsynced: the first revision not queued yet. */
+  /** While unsynced, the first revision that has not been queued. */
   position: number;
-  /** Of its rows, the first one not offered yet. */
+  /** The first sub-revision of `position` that has not been offered. */
   positionSub = 0;
-  /** The last revision the consumer has been told of. */
+  /** The last revision delivered to the consumer. */
   reported: number;
   readonly #query: WatchQuery;
   readonly #limits: WatcherLimits;
@@ -97,7 +100,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
       if (this.#end) return finished;
       if (this.isSynced) return this.#wait();
       this.#source.replay(this);
-      // Long histories without a match must not hold up the event loop.
+      // Yield, so that a long history without matches does not block the event loop.
       if (this.#needsMoreHistory) await new Promise(setImmediate);
     }
   }
@@ -118,7 +121,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     this.#notify = listener;
   }
 
-  /** There may be something to take that was not offered: history has changed hands. */
+  /** Notifies the consumer that a snapshot may have added history to replay. */
   wake(): void {
     this.#notify?.();
   }
@@ -132,7 +135,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     return Promise.resolve(finished);
   }
 
-  /** Collects a row of the revision being published; true for its first one. */
+  /** Collects a change of the revision being published. Returns true for the first one. */
   offer(row: RowEvent, revision: number): boolean {
     if (revision < this.startRevision) return false;
     const { type } = row.event;
@@ -141,13 +144,13 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     return this.#events.length === 1;
   }
 
-  /** The revision being published will not be delivered. */
+  /** Discards the changes collected for a revision that will not be delivered. */
   forgetOffered(): void {
     this.positionSub = 0;
     this.#events = [];
   }
 
-  /** The revision is whole: hands over or queues what was offered of it. */
+  /** Delivers or queues the changes collected for `revision`, which is now complete. */
   deliver(revision: number): void {
     const events = this.#events;
     if (events.length === 0) return;
@@ -166,7 +169,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     }
   }
 
-  /** Everything up to `revision` has been delivered: says so if someone waits to hear it. */
+  /** Sends a progress notification for `revision` if the consumer is waiting. */
   reportProgress(revision: number): void {
     if (!this.#pull || revision <= this.reported || revision < this.startRevision) return;
     const { resolve } = this.#pull;
@@ -175,7 +178,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     resolve({ done: false, value: { revision, events: [] } });
   }
 
-  /** Ends the watch: without an error at once, with one after what is queued. */
+  /** Ends the watch. Without an error it ends immediately; with one, after the queued events. */
   end(error: StoreError | undefined): void {
     if (this.#end) return;
     this.#end = { error };
@@ -211,7 +214,9 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
     else this.#queueBytes -= bytesOf(batch);
   }
 
-  /** Long histories without a match must not hold up the event loop. */
+  /**
+   * Resumes the replay later, so that a long history without matches does not block the event loop.
+   */
   #continueLater(): void {
     if (this.#isContinuing) return;
     this.#isContinuing = true;
@@ -222,7 +227,7 @@ export class Watcher implements AsyncIterableIterator<WatchBatch, undefined>, No
   }
 
   #takeError(error: StoreError): StoreError {
-    this.#end = { error: undefined }; // thrown once, then the iteration is over
+    this.#end = { error: undefined }; // The error is thrown once, and then the iteration ends.
     return error;
   }
 
