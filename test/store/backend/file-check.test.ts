@@ -54,6 +54,6 @@ describe('the check of the tables file', () => {
     const copy = damaged('other', (whole) => Buffer.alloc(whole.length, 'other'));
     expect(() => {
       checkTablesFile(copy);
-    }).toThrow(`${copy} is damaged: it does not begin as a store does`);
+    }).toThrow(`${copy} is damaged: it has no valid LMDB meta pages`);
   });
 });
