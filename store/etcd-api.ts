@@ -93,7 +93,7 @@ function gatewayOf(
     unreadMs = unreadMsDefault,
   } = options;
   return new Gateway(node, etcdServices(node, options, options.metrics), {
-    requestBytesMax: requestBytesMaxOf(options),
+    maxRequestBytes: requestBytesMaxOf(options),
     callsMax: concurrentStreamsMax,
     unreadMs,
     report,

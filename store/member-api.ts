@@ -235,7 +235,7 @@ export interface StoreNode {
   readonly isLeader: boolean;
   readonly isLearner: boolean;
   /** Of one transaction; those nested in it count apart. */
-  readonly txnOpsMax: number;
+  readonly maxTxnOps: number;
   /** Members that vote and that no message reaches now. */
   readonly unreachable: readonly MemberInfo[];
   /** What this member counts about itself, as of now. */

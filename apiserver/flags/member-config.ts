@@ -64,8 +64,8 @@ export interface SnapshotConfig {
 export interface MemberConfig {
   readonly name: string;
   readonly quotaBytes: number;
-  readonly requestBytesMax: number;
-  readonly txnOpsMax: number;
+  readonly maxRequestBytes: number;
+  readonly maxTxnOps: number;
   readonly autoCompaction?: AutoCompactionPolicy;
   readonly heartbeatMs: number;
   readonly electionMs: number;
@@ -82,8 +82,8 @@ export function memberConfig(values: StoreValues): MemberConfig {
   const config: MemberConfig = {
     name: must(values, 'name'),
     quotaBytes: must(values, 'quota-backend-bytes'),
-    requestBytesMax: must(values, 'max-request-bytes'),
-    txnOpsMax: must(values, 'max-txn-ops'),
+    maxRequestBytes: must(values, 'max-request-bytes'),
+    maxTxnOps: must(values, 'max-txn-ops'),
     ...autoCompaction(
       must(values, 'auto-compaction-mode'),
       must(values, 'auto-compaction-retention'),

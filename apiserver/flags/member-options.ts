@@ -21,8 +21,8 @@ export function memberOptions(
     heartbeatMs: config.heartbeatMs,
     electionMs: config.electionMs,
     quotaBytes: config.quotaBytes,
-    requestBytesMax: config.requestBytesMax,
-    txnOpsMax: config.txnOpsMax,
+    maxRequestBytes: config.maxRequestBytes,
+    maxTxnOps: config.maxTxnOps,
     ...(autoCompaction === undefined ? {} : { autoCompaction }),
     ...snapshotOptions(config, dataDir),
   };

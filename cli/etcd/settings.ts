@@ -25,7 +25,7 @@ export interface EtcdSettings {
   readonly dataDir: string;
   readonly member: MemberConfig;
   readonly strictReconfigCheck: boolean;
-  readonly hastensFirstElection: boolean;
+  readonly initialTickAdvance: boolean;
   readonly waitsForDisk: boolean;
   readonly forceNewCluster: boolean;
   readonly api: ApiSettings;
@@ -161,7 +161,7 @@ function settingsOf(
     dataDir: values['data-dir'] ?? `${name}.etcd`,
     member,
     strictReconfigCheck: must(values, 'strict-reconfig-check'),
-    hastensFirstElection: must(values, 'initial-election-tick-advance'),
+    initialTickAdvance: must(values, 'initial-election-tick-advance'),
     waitsForDisk: !must(values, 'unsafe-no-fsync'),
     forceNewCluster: must(values, 'force-new-cluster'),
     api,

@@ -9,7 +9,7 @@ export interface ReplicaLimits {
   /** Log compaction is considered each time this many entries become durable in the backend. */
   readonly compactEveryEntries: number;
   /** While a snapshot is being sent, the log after it is retained up to this size. */
-  readonly heldBytesMax: number;
+  readonly maxHeldBytes: number;
   readonly snapshotChunkBytes: number;
   /** The request timeout is this value plus two election timeouts. etcd uses 5 s. */
   readonly timeoutBaseMs: number;
@@ -19,7 +19,7 @@ export const limitsDefault: ReplicaLimits = {
   trailingEntries: 5_000,
   trailingBytes: 8 << 20,
   compactEveryEntries: 1_000,
-  heldBytesMax: 256 << 20,
+  maxHeldBytes: 256 << 20,
   snapshotChunkBytes: 256 << 10,
   timeoutBaseMs: 5_000,
 };
@@ -27,7 +27,7 @@ export const limitsDefault: ReplicaLimits = {
 export const timeoutMsOf = (electionMs: number, baseMs = limitsDefault.timeoutBaseMs): number =>
   baseMs + 2 * electionMs;
 
-export const batchLimits: Omit<ProposalLimits, 'requestBytesMax' | 'timeoutMs'> = {
+export const batchLimits: Omit<ProposalLimits, 'maxRequestBytes' | 'timeoutMs'> = {
   batchBytesMax: 1 << 20,
   batchCommandsMax: 1024,
   pendingMax: 100_000,

@@ -27,7 +27,7 @@ export async function openReplica(
     const tables = await openTables(parts.tables, log.snapshot());
     try {
       if (log.isNew) await begin(log, tables, start);
-      else if (options.staysAlone === true) await stayAlone(log);
+      else if (options.forceNewCluster === true) await stayAlone(log);
       const { clock, defer, random } = parts;
       const machine = await StateMachine.load(tables, { ...options.machine, clock, defer });
       const raft = startRaft(log, machine.appliedIndex, options, random);
@@ -101,7 +101,7 @@ function startRaft(
 function checkTogether(applied: number, log: RaftLog): void {
   if (applied > log.lastIndex) {
     throw new Error(
-      `the tables hold entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing`,
+      `the database is at entry ${applied} but the write-ahead log ends at ${log.lastIndex}: log files are missing`,
     );
   }
   // A single-member cluster can start from its WAL alone. With several members, only the backend
@@ -109,7 +109,7 @@ function checkTogether(applied: number, log: RaftLog): void {
   const { index, membership } = log.snapshot();
   if (applied < index && (index > 1 || membership.voters.length > 1)) {
     throw new Error(
-      `the tables hold entry ${applied} but the write-ahead log begins behind ${index}: the tables are older than the log`,
+      `the database is at entry ${applied} but the write-ahead log starts after ${index}: the database is older than the log`,
     );
   }
 }

@@ -17,7 +17,7 @@ import type { ForwardOutcome } from './transport.js';
 
 export interface ProposalLimits {
   /** The maximum size of an encoded request (etcd's --max-request-bytes). */
-  readonly requestBytesMax: number;
+  readonly maxRequestBytes: number;
   readonly batchBytesMax: number;
   readonly batchCommandsMax: number;
   /** Limits the requests waiting to be applied. Further ones fail with 'too-many-requests'. */
@@ -113,8 +113,8 @@ export class Proposals {
     const isReset = command.type === 'reset';
     const isHandedOn = isReset && !this.#isLogRead;
     const bytes = isHandedOn ? noBytes : encodeCommand(command);
-    const { requestBytesMax } = this.#limits;
-    if (bytes.length > (isReset ? resetBytesMax : requestBytesMax)) {
+    const { maxRequestBytes } = this.#limits;
+    if (bytes.length > (isReset ? resetBytesMax : maxRequestBytes)) {
       return Promise.reject(new StoreError('request-too-large'));
     }
     const { pendingMax, pendingBytesMax } = this.#limits;

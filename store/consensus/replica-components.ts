@@ -54,11 +54,11 @@ export function joinInsides(
 ): Insides {
   const { log, machine, raft } = opened;
   const { clock, random, trace = {}, obstacles } = parts;
-  const { requestBytesMax, electionMs } = options;
+  const { maxRequestBytes, electionMs } = options;
   const limits = { ...limitsDefault, ...options.limits };
   const timeoutMs = timeoutMsOf(electionMs, limits.timeoutBaseMs);
   const proposals = new Proposals(
-    { ...batchLimits, requestBytesMax, timeoutMs },
+    { ...batchLimits, maxRequestBytes, timeoutMs },
     clock,
     random,
     trace,

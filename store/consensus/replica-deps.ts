@@ -38,12 +38,12 @@ export interface ReplicaOptions {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   /** See initial-tick-advance.ts. */
-  readonly hastensFirstElection?: boolean;
-  readonly requestBytesMax: number;
+  readonly initialTickAdvance?: boolean;
+  readonly maxRequestBytes: number;
   readonly machine: Omit<StateMachineOptions, 'clock'>;
   readonly limits?: Partial<ReplicaLimits>;
   /** See force-new-cluster.ts. */
-  readonly staysAlone?: boolean;
+  readonly forceNewCluster?: boolean;
 }
 
 /** How a member without a WAL starts. It is ignored if a WAL exists. */

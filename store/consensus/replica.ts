@@ -71,7 +71,7 @@ export class Replica {
       this.#checkRemoved();
     });
     this.#driver.start();
-    if (!this.#options.hastensFirstElection) return;
+    if (!this.#options.initialTickAdvance) return;
     this.#endHaste = hastenFirstElection({
       ...this.#options,
       replica: this,

@@ -33,7 +33,7 @@ export class LogKeeper {
   compact(): void {
     // After a restart, the backend can be ahead of the entries that the applier has replayed.
     const durableIndex = Math.min(this.#machine.durableIndex, this.#applier.seenIndex);
-    const { trailingEntries, trailingBytes, compactEveryEntries, heldBytesMax } = this.#limits;
+    const { trailingEntries, trailingBytes, compactEveryEntries, maxHeldBytes } = this.#limits;
     // Entries vary in size with their batch, so both count and bytes can trigger compaction.
     const isDue =
       durableIndex >= this.#lookedAt + compactEveryEntries ||
@@ -41,7 +41,7 @@ export class LogKeeper {
     if (!isDue) return;
     this.#lookedAt = durableIndex;
     const behindTail = this.#log.markWithTail(durableIndex, trailingEntries, trailingBytes);
-    const isHolding = this.#log.entriesBytes < heldBytesMax;
+    const isHolding = this.#log.entriesBytes < maxHeldBytes;
     const held = isHolding ? [...this.#holds].map((hold) => hold.index) : [];
     const index = Math.min(behindTail, ...held);
     if (index <= this.#log.snapshot().index) return;

@@ -33,7 +33,7 @@ export interface EtcdServerOptions extends Pick<
   /** The member's: a stream that asked for it is cut after three of these without a leader. Default 1000. */
   readonly electionMs?: number;
   /** etcd's --max-request-bytes; a message may have 512 KiB more. Default 1.5 MiB. */
-  readonly requestBytesMax?: number;
+  readonly maxRequestBytes?: number;
   /** etcd's --max-concurrent-streams, of one connection. Default 2^32 - 1. */
   readonly concurrentStreamsMax?: number;
   /** etcd's --watch-progress-notify-interval. Default 10 minutes, at least 100 ms. */
@@ -75,7 +75,7 @@ export function etcdServices(
       progressIntervalMsMin,
       options.watchProgressIntervalMs ?? 10 * 60_000,
     ),
-    requestBytesMax: requestBytesMaxOf(options),
+    maxRequestBytes: requestBytesMaxOf(options),
   };
   return [
     ...kvService(node),
@@ -137,9 +137,9 @@ export async function startEtcdServer(
 }
 
 export function requestBytesMaxOf({
-  requestBytesMax,
-}: Pick<EtcdServerOptions, 'requestBytesMax'>): number {
-  return requestBytesMax ?? 1.5 * 2 ** 20;
+  maxRequestBytes,
+}: Pick<EtcdServerOptions, 'maxRequestBytes'>): number {
+  return maxRequestBytes ?? 1.5 * 2 ** 20;
 }
 
 function notFound(_: IncomingMessage, response: ServerResponse): void {

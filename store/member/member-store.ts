@@ -72,7 +72,7 @@ export class MemberStore implements NodeStore {
   async txn(txn: Txn, tell?: (kvs: readonly KeyValue[]) => void): Promise<TxnResult> {
     const { machine, replica, writer, options } = this.#parts;
     refuseAsLearner(this.#parts);
-    checkTxn(txn, options.txnOpsMax);
+    checkTxn(txn, options.maxTxnOps);
     if (!isReadOnly(txn))
       return (await writer.write({ type: 'txn', txn, ...this.#by }, 'txn')).result;
     if (!isSerializable(txn)) await replica.confirmRead();

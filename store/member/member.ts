@@ -128,8 +128,8 @@ export class Member implements StoreNode {
     return this.#parts.replica.isLearner;
   }
 
-  get txnOpsMax(): number {
-    return this.#parts.options.txnOpsMax;
+  get maxTxnOps(): number {
+    return this.#parts.options.maxTxnOps;
   }
 
   get unreachable(): readonly MemberInfo[] {

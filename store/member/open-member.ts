@@ -149,11 +149,11 @@ function storageOf(
 }
 
 function replicaOptionsOf(options: MemberSettings, counts: MemberCounts): ReplicaOptions {
-  const { heartbeatMs, electionMs, hastensFirstElection, requestBytesMax } = options;
+  const { heartbeatMs, electionMs, initialTickAdvance, maxRequestBytes } = options;
   const { signal, quotaBytes, authTokenTtlMs, snapshotEntries } = options;
   return {
-    ...{ heartbeatMs, electionMs, hastensFirstElection, requestBytesMax },
-    staysAlone: options.forceNewCluster,
+    ...{ heartbeatMs, electionMs, initialTickAdvance, maxRequestBytes },
+    forceNewCluster: options.forceNewCluster,
     ...(snapshotEntries !== undefined && { limits: { compactEveryEntries: snapshotEntries } }),
     machine: {
       ...{ signal, quotaBytes },

@@ -32,7 +32,7 @@ export interface MemberOptions {
    */
   readonly forceNewCluster?: boolean;
   /** etcd's --initial-election-tick-advance. Defaults to true. */
-  readonly hastensFirstElection?: boolean;
+  readonly initialTickAdvance?: boolean;
   /**
    * Whether writes are fsynced before they are acknowledged. Defaults to true. False is etcd's
    * --unsafe-no-fsync, for tests: data survives a process crash, but not a machine crash.
@@ -43,7 +43,7 @@ export interface MemberOptions {
   /**
    * etcd's --strict-reconfig-check: rejects changes that could lose the quorum. Defaults to true.
    */
-  readonly isReconfigStrict?: boolean;
+  readonly strictReconfigCheck?: boolean;
   /** Aborts opening, which otherwise waits indefinitely for a quorum. */
   readonly signal?: AbortSignal;
   /** etcd's --snapshot-count: the number of entries between log compactions. Defaults to 1,000. */
@@ -59,11 +59,11 @@ export interface MemberOptions {
    * disarms the NOSPACE alarm, because Kubernetes has no API for that. If false, it works as in
    * etcd: the quota counts the file size, and recovery needs a defragmentation and a disarm.
    */
-  readonly liftsNoSpace?: boolean;
+  readonly autoDisarmNoSpace?: boolean;
   /** etcd's --max-request-bytes. */
-  readonly requestBytesMax?: number;
+  readonly maxRequestBytes?: number;
   /** etcd's --max-txn-ops. */
-  readonly txnOpsMax?: number;
+  readonly maxTxnOps?: number;
   /**
    * etcd's --auto-compaction-mode and --auto-compaction-retention. If absent, clients must compact.
    */
@@ -103,14 +103,14 @@ const defaults = {
   clusterToken: 'etcd-cluster',
   initialClusterState: 'new',
   forceNewCluster: false,
-  hastensFirstElection: true,
+  initialTickAdvance: true,
   waitsForDisk: true,
-  isReconfigStrict: true,
+  strictReconfigCheck: true,
   heartbeatMs: 100,
   electionMs: 1_000,
-  liftsNoSpace: true,
-  requestBytesMax: 1.5 * 2 ** 20,
-  txnOpsMax: 128,
+  autoDisarmNoSpace: true,
+  maxRequestBytes: 1.5 * 2 ** 20,
+  maxTxnOps: 128,
   authToken: 'simple',
 } satisfies Partial<MemberOptions>;
 

@@ -48,14 +48,14 @@ export class Writer {
   }
 
   async #makeSureOfRoom(cost: number): Promise<void> {
-    const { quotaBytes, liftsNoSpace } = this.#options;
+    const { quotaBytes, autoDisarmNoSpace } = this.#options;
     const { machine, identity } = this.#replica;
     // Commits stall during a defragmentation, and a slow disk may never catch up.
     if (machine.pendingBytes + cost > pendingBytesMax) throw new StoreError('too-many-requests');
-    const usedBytes = liftsNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
+    const usedBytes = autoDisarmNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
     const limitBytes = quotaBytes > 0 ? quotaBytes : Infinity;
     if (machine.hasAlarm('nospace')) {
-      if (!liftsNoSpace || usedBytes + cost >= limitBytes * roomShare) return;
+      if (!autoDisarmNoSpace || usedBytes + cost >= limitBytes * roomShare) return;
       for (const { member, alarm } of machine.alarmRows)
         if (alarm === 'nospace') await this.#setAlarm('deactivate', member);
       return;

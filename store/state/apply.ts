@@ -18,7 +18,7 @@ import { refusal } from './quota.js';
 import type { KeepsKeyValues } from './mvcc/range.js';
 import type { RowEvent } from './mvcc/recent-revisions.js';
 import type { State } from './state.js';
-import { rowEffort, sortInSteps, spend, type Spent, type Steps } from './incremental.js';
+import { entryWork, sortInSteps, spend, type Spent, type Steps } from './incremental.js';
 import { compareText, keyBytes, keyText } from '../backend/sorted-map.js';
 import { checkTxn } from './mvcc/txn-validation.js';
 import { txnSteps, type TxnContext } from './mvcc/txn.js';
@@ -148,20 +148,20 @@ function* seal({ state: { keyspace }, hub }: ApplyParts): Steps<void> {
  */
 function* reset({ state, hub }: ApplyParts, rows: readonly ResetRow[], spent: Spent): Steps<void> {
   const { keyspace, leases, compaction, alarms } = state;
-  yield* leases.clear(spent, keyspace.turnEffort);
+  yield* leases.clear(spent, keyspace.sliceBudget);
   const wanted = new Map(rows.map((row) => [keyText(row.key), row.value]));
   const others: string[] = [];
   const compare = (entry: KeyEntry): number => {
     const value = wanted.get(entry.key);
     if (value === undefined || !isSame(keyspace, entry, value)) others.push(entry.key);
     else wanted.delete(entry.key);
-    return rowEffort(value?.length ?? 0);
+    return entryWork(value?.length ?? 0);
   };
   yield* forLive(keyspace, { key: unbounded, end: unbounded }, keyspace.revision, compare, spent);
   yield* keyspace.deleteKeys(others, spent);
   for (const [key, value] of wanted) {
     keyspace.put(keyBytes(key), value, 0n);
-    yield* spend(spent, rowEffort(value.length), keyspace.turnEffort);
+    yield* spend(spent, entryWork(value.length), keyspace.sliceBudget);
   }
   const isTold = ({ key, event }: RowEvent): boolean => event.type === 'put' || !wanted.has(key);
   const told = (keyspace.open?.rows ?? []).filter(isTold);

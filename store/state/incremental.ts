@@ -6,21 +6,21 @@
 export type Steps<T> = Generator<undefined, T, undefined>;
 
 /** The work budget of one event-loop iteration, equivalent to a few milliseconds. */
-export const turnEffortDefault = 30_000;
+export const defaultSliceBudget = 30_000;
 
 /** Returns the work units for reading or writing one bucket entry, excluding its index visit. */
-export const rowEffort = (valueBytes: number): number => 50 + valueBytes / 200;
+export const entryWork = (valueBytes: number): number => 50 + valueBytes / 200;
 
 /** The work done in the current slice, shared by consecutive operations. */
 export interface Spent {
-  effort: number;
+  work: number;
 }
 
 /** Adds `work` to the meter, and yields if that exhausts the budget. */
-export function* spend(spent: Spent, effort: number, effortMax: number): Steps<void> {
-  spent.effort += effort;
-  if (spent.effort < effortMax) return;
-  spent.effort = 0;
+export function* spend(spent: Spent, work: number, maxWork: number): Steps<void> {
+  spent.work += work;
+  if (spent.work < maxWork) return;
+  spent.work = 0;
   yield undefined;
 }
 
@@ -80,7 +80,7 @@ export function* sortInSteps<T>(
     yield undefined;
   }
   // The meter is shared, so that several short merges fit into one slice.
-  const spent = { effort: 0 };
+  const spent = { work: 0 };
   while (runs.length > 1) {
     const merged: (readonly T[])[] = [];
     for (let at = 0; at < runs.length; at += 2)
@@ -104,8 +104,8 @@ function* merge<T>(
       // Safe because both indexes are in bounds here.
       (l < left.length && compare(left[l] as T, right[r] as T) <= 0);
     merged.push((takesLeft ? left[l++] : right[r++]) as T); // Safe for the same reason.
-    if (++spent.effort < mergeLength) continue;
-    spent.effort = 0;
+    if (++spent.work < mergeLength) continue;
+    spent.work = 0;
     yield undefined;
   }
   return merged;

@@ -18,7 +18,7 @@ export const leaseCheckpointMsDefault = 5 * 60_000;
 const checkpointsMax = 1_000;
 const expiredMax = 500;
 /** The work units for removing one lease. See incremental.ts. */
-const revokeEffort = 50;
+const revokeWork = 50;
 
 interface LeaseState {
   readonly id: bigint;
@@ -102,10 +102,10 @@ export class Leases implements LeaseAttachments {
   }
 
   /** Removes all leases. The caller is responsible for their keys. */
-  *clear(spent: Spent, turnEffort: number): Steps<void> {
+  *clear(spent: Spent, sliceBudget: number): Steps<void> {
     for (const id of this.#states.keys()) {
       this.revoke(id);
-      yield* spend(spent, revokeEffort, turnEffort);
+      yield* spend(spent, revokeWork, sliceBudget);
     }
   }
 

@@ -20,7 +20,7 @@ import type { Command, CommandResult, StateMachine } from './state-machine.js';
 import { checkTxn } from './mvcc/txn-validation.js';
 
 const expiryTickMs = 500;
-const txnOpsMax = 128;
+const maxTxnOps = 128;
 /** etcd's minimum TTL with its default election timeout of 1 s. */
 const leaseTtlSecondsMin = 2;
 const member = 1n;
@@ -48,7 +48,7 @@ export class LocalStore implements KeyValueStore {
 
   // eslint-disable-next-line @typescript-eslint/require-await -- as range
   async txn(txn: Txn): Promise<TxnResult> {
-    checkTxn(txn, txnOpsMax);
+    checkTxn(txn, maxTxnOps);
     return this.#apply({ type: 'txn', txn }, 'txn').result;
   }
 

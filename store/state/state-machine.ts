@@ -16,7 +16,7 @@ import type { Members } from './members.js';
 import { ReadTurns } from './mvcc/read-budget.js';
 import type { AlarmRow } from './codec.js';
 import { statusOf, type StateMachineStatus } from './status.js';
-import { loadState, turnEffortOf, type State, type StateOptions } from './state.js';
+import { loadState, getSliceBudget, type State, type StateOptions } from './state.js';
 import { StateReader } from './state-reader.js';
 import { finish, inTurns, type Steps } from './incremental.js';
 import { readStoredKeys, type StoredKeys } from './mvcc/index-restore.js';
@@ -30,7 +30,7 @@ export type { Command, CommandResult } from './command.js';
 export interface StateMachineOptions extends StateOptions {
   /** Only reported in the status. The proposer enforces it by raising the NOSPACE alarm. */
   readonly quotaBytes: number;
-  readonly watchers?: WatcherLimits & { readonly watchersMax: number };
+  readonly watchers?: WatcherLimits & { readonly maxWatchers: number };
 }
 
 const watchersMaxDefault = 100_000;
@@ -44,7 +44,7 @@ export class StateMachine {
 
   /** Loads the state synchronously. Use it only for small backends. */
   static open(tables: Tables, options: StateMachineOptions): StateMachine {
-    const stored = finish(readStoredKeys(wholeRows(tables), turnEffortOf(options)));
+    const stored = finish(readStoredKeys(wholeRows(tables), getSliceBudget(options)));
     return new StateMachine(tables, options, stored);
   }
 
@@ -54,7 +54,7 @@ export class StateMachine {
    */
   static async load(tables: Tables, options: StateMachineOptions): Promise<StateMachine> {
     const { defer = setImmediate, signal } = options;
-    const steps = readStoredKeys(wholeRows(tables), turnEffortOf(options));
+    const steps = readStoredKeys(wholeRows(tables), getSliceBudget(options));
     const stored = await inTurns(steps, defer, () => {
       if (signal?.aborted) throw new StoreError('stopped');
     });
@@ -64,9 +64,9 @@ export class StateMachine {
   private constructor(tables: Tables, options: StateMachineOptions, stored: StoredKeys) {
     this.#options = options;
     this.#state = loadState(tables, options, stored);
-    const turns = new ReadTurns(options.defer ?? setImmediate, turnEffortOf(options));
+    const turns = new ReadTurns(options.defer ?? setImmediate, getSliceBudget(options));
     this.reader = new StateReader(() => this.#state, turns);
-    const limits = options.watchers ?? { ...watcherLimitsDefault, watchersMax: watchersMaxDefault };
+    const limits = options.watchers ?? { ...watcherLimitsDefault, maxWatchers: watchersMaxDefault };
     this.#hub = new WatchHub(this.#state, limits);
   }
 
@@ -136,7 +136,7 @@ export class StateMachine {
     if (index <= this.appliedIndex) return [];
     buffer.begin();
     const results: CommandResult[] = [];
-    const spent = { effort: 0 };
+    const spent = { work: 0 };
     const parts = { state: this.#state, hub: this.#hub };
     for (const command of commands)
       results.push(yield* applyCommand(parts, command, { index, spent }));
@@ -223,7 +223,7 @@ export class StateMachine {
    */
   readAhead(tables: Tables): Promise<StoredKeys> {
     const { defer = setImmediate } = this.#options;
-    return inTurns(readStoredKeys(wholeRows(tables), turnEffortOf(this.#options)), defer, () => {
+    return inTurns(readStoredKeys(wholeRows(tables), getSliceBudget(this.#options)), defer, () => {
       if (this.#isClosed) throw new StoreError('stopped');
     });
   }

@@ -39,7 +39,7 @@ export class StateReader {
    */
   async rangeTo(query: RangeQuery, take: TakeKeyValues): Promise<RangeSummary> {
     this.#checkRange(query);
-    const spent = { effort: 0 };
+    const spent = { work: 0 };
     const steps = rangeSteps(this.#state().keyspace, query, this.#revision, take, spent);
     return this.#read(steps, query.revision, spent);
   }
@@ -64,7 +64,7 @@ export class StateReader {
       tell?.(kvs);
       return true;
     };
-    const spent = { effort: 0 };
+    const spent = { work: 0 };
     const steps = txnSteps(
       txnContextOf(this.#state(), () => revision, keeps),
       txn,
@@ -98,13 +98,13 @@ export class StateReader {
 
   #begin<T>(steps: Steps<T>, spent: Spent): IteratorResult<undefined, T> {
     // Charge a full slice unless the read completes, including when the callback throws.
-    let effort = this.#state().keyspace.turnEffort;
+    let work = this.#state().keyspace.sliceBudget;
     try {
       const first = steps.next();
-      if (first.done) ({ effort } = spent);
+      if (first.done) ({ work } = spent);
       return first;
     } finally {
-      this.#turns.use(effort);
+      this.#turns.use(work);
     }
   }
 

@@ -17,7 +17,7 @@ import { leaseCheckpointMsDefault, Leases } from './leases.js';
 import { Members } from './members.js';
 import { recentLimitsDefault, type RecentLimits } from './mvcc/recent-revisions.js';
 import { RunningReads } from './mvcc/active-reads.js';
-import { turnEffortDefault, type Defer } from './incremental.js';
+import { defaultSliceBudget, type Defer } from './incremental.js';
 import type { StoredKeys } from './mvcc/index-restore.js';
 import { readCounter } from '../backend/counter.js';
 import type { Tables, TablesView } from '../backend/backend.js';
@@ -35,7 +35,7 @@ export interface StateOptions {
   readonly recent?: RecentLimits;
   readonly compaction?: CompactionPace;
   /** The work budget of one slice of a long read or write. See incremental.ts. */
-  readonly turnEffort?: number;
+  readonly sliceBudget?: number;
   /** Schedules the next slice. Defaults to setImmediate. */
   readonly defer?: Defer;
   /** Aborts loading the backend at startup. */
@@ -84,7 +84,7 @@ export function loadState(tables: Tables, options: StateOptions, stored: StoredK
   const keyspace = new Keyspace(
     { tables, buffer, leases },
     { ...stored, revision },
-    { recent: options.recent ?? recentLimitsDefault, turnEffort: turnEffortOf(options) },
+    { recent: options.recent ?? recentLimitsDefault, sliceBudget: getSliceBudget(options) },
   );
   const reads = new RunningReads();
   const tokens = new SimpleTokens(clock, options.tokenTtlMs ?? simpleTokenTtlMsDefault);
@@ -116,8 +116,8 @@ export function loadState(tables: Tables, options: StateOptions, stored: StoredK
   };
 }
 
-export const turnEffortOf = ({ turnEffort }: StateOptions): number =>
-  turnEffort ?? turnEffortDefault;
+export const getSliceBudget = ({ sliceBudget }: StateOptions): number =>
+  sliceBudget ?? defaultSliceBudget;
 
 /** Returns the index and term of the last log entry in the backend, or zeros if there is none. */
 export function readApplied(tables: Pick<TablesView, 'get'>): { index: number; term: number } {

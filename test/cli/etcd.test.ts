@@ -75,8 +75,8 @@ describe('frontdesk etcd', () => {
         heartbeatMs: 100,
         electionMs: 1000,
         snapshotEntries: 10_000,
-        requestBytesMax: 1_572_864,
-        txnOpsMax: 128,
+        maxRequestBytes: 1_572_864,
+        maxTxnOps: 128,
         peers: {
           listenUrls: ['http://localhost:2380'],
           initialCluster: [{ name: 'default', peerUrls: ['http://localhost:2380'] }],

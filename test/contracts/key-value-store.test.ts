@@ -23,7 +23,7 @@ async function openOnLmdb(): Promise<KeyValueStore> {
     quotaBytes: 2 ** 30,
     flush: { intervalMs: 1, opsMax: 4, partOpsMax: 3 },
     recent: { revisionsMax: 3, bytesMax: 2 ** 20 },
-    watchers: { queueBatchesMax: 5, queueBytesMax: 2 ** 20, watchersMax: 1_000 },
+    watchers: { queueBatchesMax: 5, queueBytesMax: 2 ** 20, maxWatchers: 1_000 },
     compaction: { keysPerBatch: 2, rowsPerBatch: 2, pauseMs: 0 },
   });
   const store = new LocalStore(machine, systemClock);

@@ -6,7 +6,11 @@ import type { Command, CommandResult } from '../../store/state/command.js';
 import type { StateMachine } from '../../store/state/state-machine.js';
 import { isReadOnly } from '../../store/state/mvcc/txn-validation.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
-import type { ReplicaOptions, ReplicaParts, ReplicaStart } from '../../store/consensus/replica-deps.js';
+import type {
+  ReplicaOptions,
+  ReplicaParts,
+  ReplicaStart,
+} from '../../store/consensus/replica-deps.js';
 import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
 import { openReplica } from '../../store/consensus/open-replica.js';
 import type { Replica } from '../../store/consensus/replica.js';
@@ -26,16 +30,16 @@ const leaseCheckpointMs = 700;
 const options: ReplicaOptions = {
   heartbeatMs: 50,
   electionMs: 300,
-  hastensFirstElection: true,
-  requestBytesMax: 1 << 20,
+  initialTickAdvance: true,
+  maxRequestBytes: 1 << 20,
   machine: {
     quotaBytes: 0,
     leaseCheckpointMs,
     // Ranges of two keys and more take several turns.
-    turnEffort: 1,
+    sliceBudget: 1,
     flush: { intervalMs: 40, opsMax: 30, partOpsMax: 8 },
     recent: { revisionsMax: 15, bytesMax: 1 << 20 },
-    watchers: { watchersMax: 100, queueBatchesMax: 4, queueBytesMax: 1 << 16 },
+    watchers: { maxWatchers: 100, queueBatchesMax: 4, queueBytesMax: 1 << 16 },
     compaction: { keysPerBatch: 2, rowsPerBatch: 4, pauseMs: 5 },
   },
   limits: {

@@ -14,7 +14,7 @@ import type { Trust } from '../certs/ca-bundle.js';
 const graceMs = 300;
 
 export async function serveEtcdClients(
-  { store: { clients, electionMs, requestBytesMax } }: Config,
+  { store: { clients, electionMs, maxRequestBytes } }: Config,
   ground: Ground,
   pki: Pki,
   trust: Pick<Trust, 'authorities' | 'onChange'>,
@@ -35,7 +35,7 @@ export async function serveEtcdClients(
       listenMetricsUrls: metricsUrls,
       ...(tls && { tls: tlsMaterial(tls) }),
       electionMs,
-      requestBytesMax,
+      maxRequestBytes,
       clock,
       random,
       report: (error) => {

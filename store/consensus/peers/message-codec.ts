@@ -241,7 +241,7 @@ class Reader {
       const type = this.byte() === 0 ? 'normal' : 'conf-change';
       const length = this.#count(4);
       const end = this.#at + length;
-      if (end > this.#bytes.length) throw new RangeError('an entry is cut off');
+      if (end > this.#bytes.length) throw new RangeError('an entry is truncated');
       entries.push({ index, term, type, data: this.#bytes.subarray(this.#at, end) });
       this.#at = end;
     }

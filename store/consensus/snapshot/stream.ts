@@ -83,7 +83,7 @@ export async function* snapshotRows(
   let rowCount = 0;
   let isWhole = false;
   for await (const chunk of chunks) {
-    if (isWhole) throw new Error('the snapshot goes on behind its end');
+    if (isWhole) throw new Error('the snapshot has data after its trailer');
     if (chunk[0] === endMark) {
       checkEnd(chunk, rowCount, crc);
       isWhole = true;
@@ -94,7 +94,7 @@ export async function* snapshotRows(
     rowCount += rows.length;
     yield rows;
   }
-  if (!isWhole) throw new Error('the snapshot is cut off');
+  if (!isWhole) throw new Error('the snapshot is truncated');
   return undefined;
 }
 
@@ -103,8 +103,9 @@ const view = (bytes: Uint8Array): Buffer =>
 
 function checkEnd(chunk: Uint8Array, rowCount: number, crc: number): void {
   const end = view(chunk);
-  if (end.length !== endBytes) throw new Error('the end of the snapshot is damaged');
-  if (end.readDoubleLE(1) !== rowCount) throw new Error('the snapshot lacks rows');
+  if (end.length !== endBytes) throw new Error('the snapshot trailer is damaged');
+  if (end.readDoubleLE(1) !== rowCount)
+    throw new Error('the snapshot has the wrong number of entries');
   if (end.readUInt32LE(9) !== crc) throw new Error('the checksum of the snapshot is wrong');
 }
 

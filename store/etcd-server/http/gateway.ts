@@ -18,7 +18,7 @@ import { Turns } from './concurrency-limit.js';
 
 export interface GatewayOptions {
   /** etcd --max-request-bytes. */
-  readonly requestBytesMax: number;
+  readonly maxRequestBytes: number;
   /** As etcd's --max-concurrent-streams: its gateway calls the server over one connection. More wait for their turn. */
   readonly callsMax: number;
   /** Who takes nothing of an answer for this long is cut off (store/etcd-server/slow-reader-timeout.ts). */
@@ -44,14 +44,14 @@ export class Gateway {
   constructor(
     node: StoreNode,
     served: readonly Served[],
-    { requestBytesMax, callsMax, unreadMs, report }: GatewayOptions,
+    { maxRequestBytes, callsMax, unreadMs, report }: GatewayOptions,
   ) {
     this.#report = report;
     this.#turns = new Turns(callsMax);
     this.#unreadMs = unreadMs;
     this.#node = node;
     this.#served = new Map(served.map((each) => [each.method.path, each]));
-    this.#charactersMax = Math.ceil((requestBytesMax + overheadBytes) * charactersPerByte);
+    this.#charactersMax = Math.ceil((maxRequestBytes + overheadBytes) * charactersPerByte);
   }
 
   /** False: the path is none of the gateway's. */

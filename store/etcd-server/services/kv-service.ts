@@ -45,7 +45,7 @@ export function kvService(node: StoreNode, bytesMax = answersBytesMax): readonly
     }),
     unary('etcdserverpb.KV/Txn', async (request, call) => {
       const store = await storeOf(call);
-      const txn = txnOf(request, node.txnOpsMax);
+      const txn = txnOf(request, node.maxTxnOps);
       return calls.txn(call, store, txn, 'etcdserverpb.TxnResponse', (result) =>
         txnResponseOf(headerOf(node, result.revision), result),
       );

@@ -24,7 +24,7 @@ export interface WatchOptions {
   /** How often a watch that asked for it, and got nothing meanwhile, is told the revision. */
   readonly progressIntervalMs: number;
   /** A watch that allows fragments gets answers no bigger than this. */
-  readonly requestBytesMax: number;
+  readonly maxRequestBytes: number;
 }
 
 /** What all streams share. */
@@ -219,7 +219,7 @@ export class WatchStream implements Incoming<WatchRequest> {
   }
 
   #sendEvents(followed: Followed, revision: number, events: readonly WatchEvent[]): void {
-    const { node, messages, metrics, requestBytesMax } = this.#context;
+    const { node, messages, metrics, maxRequestBytes } = this.#context;
     const { id, mayFragment } = followed;
     const header = headerOf(node, revision);
     followed.hasSent = true;
@@ -229,10 +229,10 @@ export class WatchStream implements Incoming<WatchRequest> {
         header,
         id,
         events,
-        mayFragment ? requestBytesMax : undefined,
+        mayFragment ? maxRequestBytes : undefined,
       );
     else if (mayFragment)
-      for (const part of messages.fragments(header, id, events, requestBytesMax)) this.#send(part);
+      for (const part of messages.fragments(header, id, events, maxRequestBytes)) this.#send(part);
     else this.#send(messages.answer(header, id, events));
   }
 

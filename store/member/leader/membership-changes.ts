@@ -53,7 +53,7 @@ export class MembershipChanges {
     const addedAtSeconds = Math.floor(clock.now() / 1000);
     const id = memberIdOf(peerUrls, options.clusterToken, addedAtSeconds);
     if (members.get(id) || members.removed.includes(id)) throw new StoreError('member-exists');
-    if (options.isReconfigStrict) checkAdd(members.list(), isLearner, this.#health());
+    if (options.strictReconfigCheck) checkAdd(members.list(), isLearner, this.#health());
     const told = encodeMember({ id, name: '', peerUrls, clientUrls: [], isLearner });
     await this.#propose({
       type: isLearner ? 'add-learner' : 'add-voter',
@@ -66,7 +66,7 @@ export class MembershipChanges {
   async #remove(id: bigint): Promise<PeerReply> {
     const members = this.#parts.machine.members.list();
     if (!members.some((member) => member.id === id)) throw new StoreError('member-not-found');
-    if (this.#parts.options.isReconfigStrict) checkRemove(members, id, this.#health());
+    if (this.#parts.options.strictReconfigCheck) checkRemove(members, id, this.#health());
     await this.#propose({ type: 'remove', member: id, context: noContext });
     return this.#list();
   }

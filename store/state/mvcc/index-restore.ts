@@ -3,7 +3,7 @@
 import { KeyIndex } from './key-index.js';
 import { parseRowKey } from './revision.js';
 import { decodeKeyValue, decodeLease, tombstoneOf, type LeaseRow } from '../codec.js';
-import { rowEffort, type Steps } from '../incremental.js';
+import { entryWork, type Steps } from '../incremental.js';
 import { keyText } from '../../backend/sorted-map.js';
 import type { TableName, TableRow, TablesView } from '../../backend/backend.js';
 
@@ -23,12 +23,12 @@ export interface StoredLease extends LeaseRow {
 /** The backend must not change while this runs. */
 export function* readStoredKeys(
   tables: Pick<TablesView, 'scan'>,
-  turnEffort: number,
+  sliceBudget: number,
 ): Steps<StoredKeys> {
   const index = new KeyIndex();
   let revision = 1;
   let sizeBytes = 0;
-  yield* forRows(tables, 'key', turnEffort, ({ key, value }) => {
+  yield* forRows(tables, 'key', sliceBudget, ({ key, value }) => {
     const { main, sub, tombstone } = parseRowKey(key);
     const kv = decodeKeyValue(value);
     const { createRevision: create, version, lease } = tombstone ? tombstoneOf(kv.key, main) : kv;
@@ -37,7 +37,7 @@ export function* readStoredKeys(
     sizeBytes += bytes;
     revision = Math.max(revision, main);
   });
-  const leases = yield* readLeases(tables, index, turnEffort);
+  const leases = yield* readLeases(tables, index, sliceBudget);
   return { index, revision, sizeBytes, leases };
 }
 
@@ -45,10 +45,10 @@ export function* readStoredKeys(
 function* readLeases(
   tables: Pick<TablesView, 'scan'>,
   index: KeyIndex,
-  turnEffort: number,
+  sliceBudget: number,
 ): Steps<readonly StoredLease[]> {
   const leases = new Map<bigint, StoredLease>();
-  yield* forRows(tables, 'lease', turnEffort, ({ value }) => {
+  yield* forRows(tables, 'lease', sliceBudget, ({ value }) => {
     const row = decodeLease(value);
     leases.set(row.id, { ...row, keys: new Set() });
   });
@@ -57,9 +57,9 @@ function* readLeases(
   while (next !== undefined) {
     const start: string = next;
     next = undefined;
-    let effort = 0;
+    let work = 0;
     index.forRange({ start, end: undefined }, ({ key, version, lease }) => {
-      if (effort++ >= turnEffort) {
+      if (work++ >= sliceBudget) {
         next = key;
         return false;
       }
@@ -75,21 +75,21 @@ function* readLeases(
 export function* forRows(
   tables: Pick<TablesView, 'scan'>,
   table: TableName,
-  turnEffort: number,
+  sliceBudget: number,
   visit: (row: TableRow) => void,
 ): Steps<void> {
   let next: Uint8Array | undefined = new Uint8Array(0);
   while (next !== undefined) {
     const start: Uint8Array = next;
     next = undefined;
-    let effort = 0;
+    let work = 0;
     for (const row of tables.scan(table, start)) {
-      if (effort >= turnEffort) {
+      if (work >= sliceBudget) {
         next = Uint8Array.from(row.key);
         break;
       }
       visit(row);
-      effort += rowEffort(row.value.length);
+      work += entryWork(row.value.length);
     }
     if (next !== undefined) yield undefined;
   }

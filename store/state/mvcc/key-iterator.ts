@@ -8,7 +8,7 @@ import { keyText, textRange, type TextRange } from '../../backend/sorted-map.js'
 export interface IndexedKeys {
   readonly index: KeyIndex;
   /** The work budget of one slice. */
-  readonly turnEffort: number;
+  readonly sliceBudget: number;
 }
 
 /** Returned by a visitor to end the iteration. */
@@ -27,13 +27,13 @@ export function* forLive(
     const record = entry && liveAt(entry, revision);
     const more = record !== undefined && entry !== undefined ? visit(entry, record) : 0;
     // Do not yield here, so that a single-key read finishes synchronously. The next operation does.
-    spent.effort += 1 + more;
+    spent.work += 1 + more;
     return;
   }
   const { start, end } = textRange(query.key, query.end);
   let next = visitSlice(keys, { start, end }, revision, visit, spent);
   while (next !== undefined) {
-    spent.effort = 0;
+    spent.work = 0;
     yield undefined;
     next = visitSlice(keys, { start: next, end }, revision, visit, spent);
   }
@@ -48,20 +48,20 @@ function visitSlice(
   spent: Spent,
 ): string | undefined {
   let next: string | undefined;
-  let { effort } = spent;
+  let { work } = spent;
   keys.index.forRange(range, (entry) => {
-    if (effort >= keys.turnEffort) {
+    if (work >= keys.sliceBudget) {
       next = entry.key;
       return false;
     }
-    effort++;
+    work++;
     const record = liveAt(entry, revision);
     if (record === undefined) return true;
     const more = visit(entry, record);
-    effort += more;
+    work += more;
     return more !== stop;
   });
-  spent.effort = effort;
+  spent.work = work;
   return next;
 }
 

@@ -25,7 +25,7 @@ import type { WriteBuffer } from '../../backend/write-buffer.js';
 
 const noBytes = new Uint8Array(0);
 /** The work units for writing a tombstone. See incremental.ts. */
-const deleteEffort = 50;
+const deleteWork = 50;
 
 /** Notified when a key's lease changes, so that each lease knows its keys. */
 export interface LeaseAttachments {
@@ -40,7 +40,7 @@ export interface SealedRevision {
 
 export interface KeyspaceOptions {
   readonly recent: RecentLimits;
-  readonly turnEffort: number;
+  readonly sliceBudget: number;
 }
 
 export class Keyspace {
@@ -48,7 +48,7 @@ export class Keyspace {
   readonly recent: RecentRevisions;
   readonly pageCounts = new PageCounts();
   /** The work budget of one slice of a read or write. See incremental.ts. */
-  readonly turnEffort: number;
+  readonly sliceBudget: number;
   readonly #tables: Tables;
   readonly #buffer: WriteBuffer;
   readonly #leases: LeaseAttachments;
@@ -69,7 +69,7 @@ export class Keyspace {
       readonly leases: LeaseAttachments;
     },
     { index, revision, sizeBytes }: StoredKeys,
-    { recent, turnEffort }: KeyspaceOptions,
+    { recent, sliceBudget }: KeyspaceOptions,
   ) {
     this.#tables = parts.tables;
     this.#buffer = parts.buffer;
@@ -78,7 +78,7 @@ export class Keyspace {
     this.#revision = revision;
     this.#sizeBytes = sizeBytes;
     this.recent = new RecentRevisions(revision, recent);
-    this.turnEffort = turnEffort;
+    this.sliceBudget = sliceBudget;
   }
 
   /** The current revision, which is the last finalized one. */
@@ -166,7 +166,7 @@ export class Keyspace {
   *#deleteAll(found: Iterable<KeyEntry>, spent: Spent): Steps<void> {
     for (const entry of found) {
       this.#delete(entry);
-      yield* spend(spent, deleteEffort, this.turnEffort);
+      yield* spend(spent, deleteWork, this.sliceBudget);
     }
   }
 

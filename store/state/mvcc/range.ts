@@ -6,7 +6,7 @@ import type { KeyValue, RangeQuery, RangeResult, SortTarget } from '../../kv.js'
 import { copyRecord, type KeyEntry, type KeyRecord } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
 import { forLive, stop } from './key-iterator.js';
-import { finish, rowEffort, sortInSteps, type Spent, type Steps } from '../incremental.js';
+import { finish, entryWork, sortInSteps, type Spent, type Steps } from '../incremental.js';
 import { compareText } from '../../backend/sorted-map.js';
 
 /** Throws 'compacted' or 'future-revision' if `revision` cannot be read. */
@@ -56,7 +56,7 @@ export function* rangeSteps(
   query: RangeQuery,
   now: number,
   take: TakeKeyValues,
-  spent: Spent = { effort: 0 },
+  spent: Spent = { work: 0 },
 ): Steps<RangeSummary> {
   const asked = query.revision ?? 0;
   const at = asked > 0 && asked < now ? asked : now;
@@ -98,7 +98,7 @@ function* readInOrder(
       : keyspace.read(record);
     kvs.push(kv);
     last = kv.key;
-    return rowEffort(kv.value.length);
+    return entryWork(kv.value.length);
   };
   for (const rest of forLive(keyspace, query, at, visit, spent)) {
     if (kvs.length > 0) take(kvs);
@@ -141,7 +141,7 @@ function* readChosen(
     if (collected.length >= foundMax || !passesFilters(record, query)) return 0;
     const kv = needsValue ? keyspace.read(record) : undefined;
     collected.push({ key: entry.key, record: copyRecord(record), kv });
-    return kv === undefined ? 1 : rowEffort(kv.value.length);
+    return kv === undefined ? 1 : entryWork(kv.value.length);
   };
   yield* forLive(keyspace, query, at, visit, spent);
   const found = sort === undefined ? collected : yield* sortFound(collected, sort);
@@ -161,11 +161,11 @@ function* readFound(
   for (const { key, record, kv } of found) {
     const read = keysOnly ? keyspace.readWithoutValue(key, record) : (kv ?? keyspace.read(record));
     kvs.push(read);
-    spent.effort += rowEffort(read.value.length);
-    if (spent.effort < keyspace.turnEffort) continue;
+    spent.work += entryWork(read.value.length);
+    if (spent.work < keyspace.sliceBudget) continue;
     take(kvs);
     kvs = [];
-    spent.effort = 0;
+    spent.work = 0;
     yield undefined;
   }
   if (kvs.length > 0) take(kvs);

@@ -5,17 +5,17 @@ import { oneATurn, type Defer } from '../incremental.js';
 export class ReadTurns {
   /** Runs one scheduled task per event-loop iteration. */
   readonly defer: Defer;
-  readonly #effortMax: number;
-  #effort = 0;
+  readonly #maxWork: number;
+  #work = 0;
 
   /** @param maxWork the work budget of one iteration. See incremental.ts. */
-  constructor(defer: Defer, effortMax: number) {
+  constructor(defer: Defer, maxWork: number) {
     this.defer = oneATurn(defer);
-    this.#effortMax = effortMax;
+    this.#maxWork = maxWork;
   }
 
-  use(effort: number): void {
-    this.#effort += effort;
+  use(work: number): void {
+    this.#work += work;
   }
 
   /**
@@ -24,10 +24,10 @@ export class ReadTurns {
    * result, one read in several hundred waits unnecessarily.
    */
   next(): Promise<void> | undefined {
-    if (this.#effort < this.#effortMax) return undefined;
+    if (this.#work < this.#maxWork) return undefined;
     return new Promise((resolve) => {
       this.defer(() => {
-        this.#effort = 0;
+        this.#work = 0;
         resolve();
       });
     });

@@ -18,7 +18,7 @@ import type { KeyRecord } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
 import { forLive, liveRecord, stop } from './key-iterator.js';
 import { checkRevision, collectRange, type KeepsKeyValues } from './range.js';
-import { rowEffort, spend, type Spent, type Steps } from '../incremental.js';
+import { entryWork, spend, type Spent, type Steps } from '../incremental.js';
 import { keyText } from '../../backend/sorted-map.js';
 
 export interface TxnContext {
@@ -69,9 +69,9 @@ function holdsNow(
 ): boolean | undefined {
   const { key, end, target } = compare;
   const isOne = end === undefined || end.length === 0;
-  if (!isOne || target === 'value' || spent.effort + 2 >= keyspace.turnEffort) return undefined;
+  if (!isOne || target === 'value' || spent.work + 2 >= keyspace.sliceBudget) return undefined;
   const record = liveRecord(keyspace, key, now());
-  spent.effort += record === undefined ? 1 : 2;
+  spent.work += record === undefined ? 1 : 2;
   return holdsFor(keyspace, compare, record ?? noRecord);
 }
 
@@ -81,10 +81,10 @@ function* holds({ keyspace, now }: TxnContext, compare: Compare, spent: Spent): 
     looked.isFound = true;
     looked.isHeld = holdsFor(keyspace, compare, record);
     if (!looked.isHeld) return stop;
-    return compare.target === 'value' ? rowEffort(record.bytes) : 1;
+    return compare.target === 'value' ? entryWork(record.bytes) : 1;
   };
   yield* forLive(keyspace, compare, now(), visit, spent);
-  yield* spend(spent, 0, keyspace.turnEffort);
+  yield* spend(spent, 0, keyspace.sliceBudget);
   if (looked.isFound) return looked.isHeld;
   return compare.target !== 'value' && holdsFor(keyspace, compare, noRecord);
 }
@@ -147,7 +147,7 @@ function* runPlan(context: TxnContext, plan: Plan, spent: Spent): Steps<TxnResul
       continue;
     }
     responses.push(yield* runOp(context, op, spent));
-    yield* spend(spent, 0, context.keyspace.turnEffort);
+    yield* spend(spent, 0, context.keyspace.sliceBudget);
   }
   return { revision: context.now(), succeeded: plan.succeeded, responses };
 }
@@ -187,6 +187,6 @@ function runPut(keyspace: Keyspace, op: PutOp, spent: Spent): { prevKv?: KeyValu
   const value = op.ignoreValue ? (old?.value ?? op.value) : op.value;
   const lease = op.ignoreLease ? (old?.lease ?? 0n) : (op.lease ?? 0n);
   keyspace.put(op.key, value, lease);
-  spent.effort += rowEffort(value.length) + (old === undefined ? 0 : rowEffort(old.value.length));
+  spent.work += entryWork(value.length) + (old === undefined ? 0 : entryWork(old.value.length));
   return { prevKv: op.prevKv ? old : undefined };
 }

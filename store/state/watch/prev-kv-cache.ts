@@ -5,7 +5,7 @@ import type { WatchEvent } from '../../kv.js';
 import { recordAt } from '../mvcc/key-index.js';
 import type { Keyspace } from '../mvcc/keyspace.js';
 import type { RowEvent } from '../mvcc/recent-revisions.js';
-import { rowEffort } from '../incremental.js';
+import { entryWork } from '../incremental.js';
 
 export interface ReadableState {
   readonly keyspace: Keyspace;
@@ -21,7 +21,7 @@ export class PreviousValues {
    * history.
    */
   readonly #large = new WeakMap<RowEvent, WeakRef<WatchEvent>>();
-  #effort = 0;
+  #work = 0;
 
   of(row: RowEvent, state: ReadableState): WatchEvent {
     if (row.eventWithPrevious) return row.eventWithPrevious;
@@ -38,10 +38,10 @@ export class PreviousValues {
   }
 
   /** Returns and resets the work units spent on lookups. */
-  takeEffort(): number {
-    const effort = this.#effort;
-    this.#effort = 0;
-    return effort;
+  takeWork(): number {
+    const work = this.#work;
+    this.#work = 0;
+    return work;
   }
 
   #forget(): void {
@@ -57,7 +57,7 @@ export class PreviousValues {
     const record = entry && recordAt(entry, before);
     if (record === undefined || record.version === 0) return event;
     const prevKv = keyspace.read(record);
-    this.#effort += rowEffort(prevKv.value.length);
+    this.#work += entryWork(prevKv.value.length);
     return { ...event, prevKv };
   }
 }

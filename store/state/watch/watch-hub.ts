@@ -21,8 +21,8 @@ import { Watcher, type WatcherLimits, type WatcherSource } from './watcher.js';
 const replayRowsMax = 2_000;
 const replayBytesMax = 4 * 2 ** 20;
 /** The work units for matching one change against watchers, and for advancing one revision. */
-const offerEffort = 6;
-const revisionEffort = 20;
+const offerWork = 6;
+const revisionWork = 20;
 
 /** The state that watches are served from. */
 export interface WatchedState {
@@ -34,7 +34,7 @@ export interface WatchedState {
 
 export class WatchHub implements WatcherSource {
   #state: WatchedState;
-  readonly #limits: WatcherLimits & { readonly watchersMax: number };
+  readonly #limits: WatcherLimits & { readonly maxWatchers: number };
   /** Maps each watcher to a function that removes its abort listener. */
   readonly #all = new Map<Watcher, () => void>();
   readonly #byKey = new Map<string, Set<Watcher>>();
@@ -47,7 +47,7 @@ export class WatchHub implements WatcherSource {
   #isPublishing = false;
   #isClosed = false;
 
-  constructor(state: WatchedState, limits: WatcherLimits & { readonly watchersMax: number }) {
+  constructor(state: WatchedState, limits: WatcherLimits & { readonly maxWatchers: number }) {
     this.#state = state;
     this.#limits = limits;
   }
@@ -66,7 +66,7 @@ export class WatchHub implements WatcherSource {
     const watcher = new Watcher(query, query.startRevision || current + 1, this.#limits, this);
     if (signal.aborted) watcher.end(undefined);
     else if (this.#isClosed) watcher.end(new StoreError('stopped'));
-    else if (this.#all.size >= this.#limits.watchersMax)
+    else if (this.#all.size >= this.#limits.maxWatchers)
       watcher.end(new StoreError('too-many-requests'));
     else {
       this.#all.set(watcher, endOnAbort(watcher, signal));
@@ -83,14 +83,14 @@ export class WatchHub implements WatcherSource {
     const touched: Watcher[] = [];
     if (this.#all.size > 0) {
       this.#isPublishing = true;
-      let effort = 0;
+      let work = 0;
       for (const row of rows) {
-        if (effort > this.#state.keyspace.turnEffort) {
-          effort = 0;
+        if (work > this.#state.keyspace.sliceBudget) {
+          work = 0;
           yield undefined;
         }
         this.#offer(row, revision, touched);
-        effort += offerEffort + this.#previous.takeEffort();
+        work += offerWork + this.#previous.takeWork();
       }
       this.#isPublishing = false;
     }
@@ -196,19 +196,19 @@ export class WatchHub implements WatcherSource {
    * Replays from memory. If a revision exceeds the budget, the watcher keeps its partial progress.
    */
   #replayRecent(watcher: Watcher): void {
-    const { revision: current, recent, turnEffort } = this.#state.keyspace;
-    this.#previous.takeEffort();
-    for (let effort = 0; watcher.position <= current && watcher.hasRoom; effort += revisionEffort) {
+    const { revision: current, recent, sliceBudget } = this.#state.keyspace;
+    this.#previous.takeWork();
+    for (let work = 0; watcher.position <= current && watcher.hasRoom; work += revisionWork) {
       const revision = watcher.position;
       const rows = recent.rows(revision) ?? [];
       for (let sub = watcher.positionSub; sub < rows.length; sub++) {
         const row = rows[sub];
-        if (effort > turnEffort) {
+        if (work > sliceBudget) {
           watcher.positionSub = sub;
           return;
         }
         if (row && inRange(watcher.range, row.key)) watcher.offer(row, revision);
-        effort += offerEffort + this.#previous.takeEffort();
+        work += offerWork + this.#previous.takeWork();
       }
       watcher.position++;
       watcher.positionSub = 0;
@@ -218,12 +218,12 @@ export class WatchHub implements WatcherSource {
 
   /** Replays from the backend, which has every revision that was evicted from memory. */
   #replayTables(watcher: Watcher): void {
-    const { recent, turnEffort } = this.#state.keyspace;
+    const { recent, sliceBudget } = this.#state.keyspace;
     const recentFirst = recent.first;
     let rowCount = 0;
     let bytes = 0;
-    let effort = 0;
-    this.#previous.takeEffort();
+    let work = 0;
+    this.#previous.takeWork();
     const start = rowKey(watcher.position, watcher.positionSub);
     for (const row of this.#state.tables.scan('key', start)) {
       const { main, sub } = parseRowKey(row.key);
@@ -231,13 +231,13 @@ export class WatchHub implements WatcherSource {
         watcher.deliver(watcher.position);
         watcher.position = Math.min(main, recentFirst);
         watcher.positionSub = 0;
-        const isFull = rowCount >= replayRowsMax || bytes >= replayBytesMax || effort > turnEffort;
+        const isFull = rowCount >= replayRowsMax || bytes >= replayBytesMax || work > sliceBudget;
         const isEnough = isFull || !watcher.hasRoom;
         if (main >= recentFirst || isEnough) return;
       } else if (
         rowCount >= 2 * replayRowsMax ||
         bytes >= 2 * replayBytesMax ||
-        effort > 2 * turnEffort
+        work > 2 * sliceBudget
       ) {
         // This revision exceeds the budget, so resume within it in the next step.
         watcher.positionSub = sub;
@@ -247,7 +247,7 @@ export class WatchHub implements WatcherSource {
       bytes += row.value.length;
       const event = this.#replayed.eventOf(row);
       if (inRange(watcher.range, event.key)) watcher.offer(event, main);
-      effort += this.#previous.takeEffort();
+      work += this.#previous.takeWork();
     }
     watcher.deliver(watcher.position);
     watcher.position = recentFirst;

@@ -13,7 +13,7 @@ const desks = '/apis/example.com/v1/namespaces/default/desks';
 const count = 130;
 const objectBytes = 500_000;
 /** Of 65 MB. */
-const heldBytesMax = 45_000_000;
+const maxHeldBytes = 45_000_000;
 const drawers = Object.fromEntries(Array.from({ length: 30_000 }, (_, n) => [`drawer${n}`, n]));
 
 const definition = (properties: object) => ({
@@ -69,7 +69,7 @@ async function buffersAfter(path: string, bytesWanted: number): Promise<number> 
   expect(bytes).toBeGreaterThanOrEqual(bytesWanted);
   const held = (): number => process.memoryUsage().arrayBuffers - before;
   // What a buffer took is given back a while after it was found to be garbage.
-  for (let round = 0; round < 50 && held() > heldBytesMax; round++) await collectGarbage();
+  for (let round = 0; round < 50 && held() > maxHeldBytes; round++) await collectGarbage();
   return held();
 }
 
@@ -82,5 +82,5 @@ it('a list holds them all', async () => {
 });
 
 it.each([desks, `${desks}?watch=1&resourceVersion=0`])('nothing of %s stays', async (path) => {
-  expect(await buffersAfter(path, count * objectBytes)).toBeLessThanOrEqual(heldBytesMax);
+  expect(await buffersAfter(path, count * objectBytes)).toBeLessThanOrEqual(maxHeldBytes);
 });

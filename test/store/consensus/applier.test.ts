@@ -11,7 +11,7 @@ import { apply, command, openMachine } from '../state/machines.js';
 import { ManualClock } from '../state/manual-clock.js';
 
 const limits = {
-  requestBytesMax: 1e6,
+  maxRequestBytes: 1e6,
   batchBytesMax: 1e6,
   batchCommandsMax: 10,
   pendingMax: 10,
@@ -23,7 +23,7 @@ const limits = {
 describe('a snapshot that overtakes entries', () => {
   it('leaves no change of members behind that the core waits for', () => {
     const membership = { voters: [1n], learners: [] };
-    const machine = openMachine(memoryTables(), { turnEffort: 100 });
+    const machine = openMachine(memoryTables(), { sliceBudget: 100 });
     for (let i = 0; i < 50; i++) apply(machine, command(putOp(`k${i}`)));
     const first = machine.appliedIndex + 1;
     const changes: ConfChange[] = [];

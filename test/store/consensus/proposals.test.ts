@@ -5,7 +5,7 @@ import { command } from '../state/machines.js';
 import { ManualClock } from '../state/manual-clock.js';
 
 const limits = {
-  requestBytesMax: 1_000_000,
+  maxRequestBytes: 1_000_000,
   batchBytesMax: 1_000_000,
   batchCommandsMax: 100,
   pendingMax: 100,

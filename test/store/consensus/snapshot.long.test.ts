@@ -235,9 +235,9 @@ describe('the bytes of a snapshot', () => {
 
   it('are refused when anything is missing, changed or too much', async () => {
     const chunks = await chunksOf();
-    await expect(rowsOf(chunks.slice(0, -1))).rejects.toThrow(/cut off/);
-    await expect(rowsOf([...chunks.slice(1)])).rejects.toThrow(/lacks rows/);
-    await expect(rowsOf([...chunks, chunks[0]!])).rejects.toThrow(/behind its end/);
+    await expect(rowsOf(chunks.slice(0, -1))).rejects.toThrow(/truncated/);
+    await expect(rowsOf([...chunks.slice(1)])).rejects.toThrow(/wrong number of entries/);
+    await expect(rowsOf([...chunks, chunks[0]!])).rejects.toThrow(/after its trailer/);
     const flipped = chunks.map((chunk) => Uint8Array.from(chunk));
     flipped[0]![50]! ^= 1;
     await expect(rowsOf(flipped)).rejects.toThrow(/checksum/);

@@ -76,7 +76,7 @@ export class TestCluster {
       {
         heartbeatMs: 30,
         electionMs: 300,
-        requestBytesMax: 1.5 * 2 ** 20,
+        maxRequestBytes: 1.5 * 2 ** 20,
         machine: { quotaBytes: 0 },
         ...(this.#options.limits && { limits: this.#options.limits }),
       },

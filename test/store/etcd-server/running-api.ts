@@ -24,7 +24,7 @@ export async function runApi(
     random: () => 0.5,
     report: fail,
     ...apiOptions,
-    ...(options.requestBytesMax !== undefined && { requestBytesMax: options.requestBytesMax }),
+    ...(options.maxRequestBytes !== undefined && { maxRequestBytes: options.maxRequestBytes }),
   });
   return {
     url: api.urls[0]!,

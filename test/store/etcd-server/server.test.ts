@@ -73,7 +73,7 @@ describe('the header of an answer', () => {
 describe('an answer with more keys than one turn reads', () => {
   it('is whole, by gRPC and by the gateway', async () => {
     const keys = Array.from({ length: 3_000 }, (_, index) => `k${1_000 + index}`);
-    const api = await runApi({ txnOpsMax: keys.length });
+    const api = await runApi({ maxTxnOps: keys.length });
     closers.push(() => api.close());
     await api.member.store.txn(txnOf(keys.map((key) => putOp(key, `value of ${key}`))));
     const client = clientOf(api.url);

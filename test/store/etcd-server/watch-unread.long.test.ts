@@ -36,7 +36,7 @@ const seen = ({ events }: WatchResponse): string[] =>
 describe('a revision with more events than a function may have arguments', () => {
   it('reaches watches whole, in fragments or not, and they go on', async () => {
     const keys = Array.from({ length: 130_000 }, (_, index) => `k${index}`);
-    const limits = { txnOpsMax: keys.length, requestBytesMax: 2 ** 26 };
+    const limits = { maxTxnOps: keys.length, maxRequestBytes: 2 ** 26 };
     const big = await runApi(limits);
     const bigClient = new RawClient(big.url);
     try {

@@ -16,7 +16,7 @@ let stream: RawStream<WatchRequest, WatchResponse>;
 const clock = new ManualClock();
 
 beforeEach(async () => {
-  etcd = await runEtcd({ clock, watchProgressIntervalMs: 1000, requestBytesMax: 1000 });
+  etcd = await runEtcd({ clock, watchProgressIntervalMs: 1000, maxRequestBytes: 1000 });
   client = new RawClient(etcd.url);
   stream = client.stream('etcdserverpb.Watch/Watch');
 });

@@ -50,7 +50,7 @@ it('is not up without its tables, which alone say who the others are', async () 
   const options = await foundThree();
   await nodes.stop('c');
   fs.rmSync(join(nodes.root, 'c', 'member', 'snap'), { recursive: true });
-  await expect(nodes.start('c', options)).rejects.toThrow(/the tables are older than the log/);
+  await expect(nodes.start('c', options)).rejects.toThrow(/the database is older than the log/);
 }, 30_000);
 
 it('is kept out by those who ran an earlier version when it told them that it was up', async () => {

@@ -118,7 +118,7 @@ describe('a member alone', () => {
   });
 
   it('takes small puts below a quota of 13 pages, as etcd does, and no more than fit', async () => {
-    await reopen({ quotaBytes: 13 * 4_096, liftsNoSpace: false });
+    await reopen({ quotaBytes: 13 * 4_096, autoDisarmNoSpace: false });
     const putAndStore = async (key: string, value: string): Promise<void> => {
       await put(member, key, value);
       await member.maintenance.hash(); // so that the file holds it
@@ -131,7 +131,7 @@ describe('a member alone', () => {
   });
 
   it('with etcd’s quota is full until compaction, defragmentation and a disarm have made room', async () => {
-    await reopen({ quotaBytes: 2 ** 20, liftsNoSpace: false });
+    await reopen({ quotaBytes: 2 ** 20, autoDisarmNoSpace: false });
     const fill = async (): Promise<void> => {
       for (;;) {
         await put(member, 'fill', 'x'.repeat(50_000));

@@ -201,7 +201,7 @@ describe('tables with many rows', () => {
     const loaded = await StateMachine.load(tables, {
       clock: new ManualClock(),
       quotaBytes: 0,
-      turnEffort: 100,
+      sliceBudget: 100,
       defer: (task) => {
         turnCount++;
         setImmediate(task);
@@ -223,7 +223,7 @@ describe('a start', () => {
     const loading = StateMachine.load(tables, {
       clock: new ManualClock(),
       quotaBytes: 0,
-      turnEffort: 100,
+      sliceBudget: 100,
       defer: (task) => turns.push(task),
       signal: stop.signal,
     });

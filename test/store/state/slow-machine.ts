@@ -11,7 +11,7 @@ export function openSlow(tables = memoryTables()) {
   const clock = new ManualClock();
   const machine = openMachine(tables, {
     clock,
-    turnEffort: 100,
+    sliceBudget: 100,
     defer: (task) => turns.push(task),
   });
   return { machine, clock, turns };

@@ -277,7 +277,7 @@ describe('StateMachine', () => {
   });
 
   it('gives each watcher past its limit of watchers a clear error', async () => {
-    const limits = { queueBatchesMax: 5, queueBytesMax: 1e6, watchersMax: 1 };
+    const limits = { queueBatchesMax: 5, queueBytesMax: 1e6, maxWatchers: 1 };
     const machine = openMachine(memoryTables(), { watchers: limits });
     const stop = new AbortController();
     const first = machine.watch(all, stop.signal);

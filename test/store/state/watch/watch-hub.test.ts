@@ -8,7 +8,7 @@ import { collectGarbage } from '../../../support/garbage.js';
 import { apply, command, openMachine, withLmdb } from '../machines.js';
 import { ManualClock } from '../manual-clock.js';
 
-const small = { queueBatchesMax: 3, queueBytesMax: 1e6, watchersMax: 10 };
+const small = { queueBatchesMax: 3, queueBytesMax: 1e6, maxWatchers: 10 };
 
 function openSmall(clock = new ManualClock()) {
   const recent = { revisionsMax: 4, bytesMax: 1e6 };
