@@ -150,8 +150,15 @@ function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValu
   yield parse(start, lines.length);
 }
 
-/** Returns the objects of one document, with lists flattened. Throws ManifestError. */
-export function toManifests(value: Json, source: string): SourceManifest[] {
+/**
+ * Returns the objects of one document, with lists flattened. `isListKind` selects the kinds whose
+ * `items` are flattened; kubectl does so for every kind. Throws ManifestError.
+ */
+export function toManifests(
+  value: Json,
+  source: string,
+  isListKind: (kind: string) => boolean = () => true,
+): SourceManifest[] {
   if (!isJsonObject(value)) {
     const found = Array.isArray(value) ? 'a list' : 'a single value';
     throw new ManifestError(`${source}: expected an object, but found ${found}`);
@@ -159,19 +166,19 @@ export function toManifests(value: Json, source: string): SourceManifest[] {
   const apiVersion = typeField(value, 'apiVersion', source);
   const kind = typeField(value, 'kind', source);
   const { items, metadata = null } = value;
-  if (items === undefined) {
+  if (items === undefined || !isListKind(kind)) {
     if (metadata !== null && !isJsonObject(metadata))
       throw new ManifestError(`${source}: metadata must be an object`);
     return [{ object: { ...value, apiVersion, kind, metadata: metadata ?? {} }, source }];
   }
-  // kubectl takes any object that has `items` for a list, whatever its kind.
   if (items !== null && !Array.isArray(items))
     throw new ManifestError(`${source}: items must be a list`);
   // The items of a typed list, such as a PodList, do not state their type.
   const itemType = { apiVersion, kind: kind.replace(/List$/, '') };
   return (items ?? []).flatMap((item, index) => {
     const isUntyped = isJsonObject(item) && !item['kind'] && !item['apiVersion'];
-    return toManifests(isUntyped ? { ...item, ...itemType } : item, `${source}, item ${index + 1}`);
+    const typed = isUntyped ? { ...item, ...itemType } : item;
+    return toManifests(typed, `${source}, item ${index + 1}`, isListKind);
   });
 }
 

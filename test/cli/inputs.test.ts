@@ -152,6 +152,22 @@ describe('startCluster', () => {
     expect(items.filter(({ metadata }) => metadata.name.startsWith('run-'))).toHaveLength(1);
   });
 
+  it.each([[[]], [['apple']]])('creates a custom resource whose items are %j', async (items) => {
+    const openAPIV3Schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+    const crd = object('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'carts.demo.test', {
+      spec: {
+        group: 'demo.test',
+        scope: 'Namespaced',
+        names: { plural: 'carts', kind: 'Cart' },
+        versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
+      },
+    });
+    const cart = object('demo.test/v1', 'Cart', 'a', { items });
+    const list = { apiVersion: 'v1', kind: 'List', items: [cart] };
+    const cluster = await start({ crds: [crd], objects: [list] });
+    expect(await cluster.client().get(cart)).toMatchObject({ items });
+  });
+
   it('restores a Service with a fixed node port on reset()', async () => {
     const cluster = await start({ objects: input('nodeport.yaml') });
     await cluster.client().delete(nodePort);

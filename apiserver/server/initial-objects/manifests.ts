@@ -63,7 +63,10 @@ const loadFile = async (path: string): Promise<SourceManifest[]> =>
 
 /** Skips kustomize's own files, which kubebuilder projects keep next to their manifests. */
 const manifestsIn = (value: Json, source: string): SourceManifest[] =>
-  isJsonPatch(value) || isKustomization(value) ? [] : toManifests(value, source);
+  isJsonPatch(value) || isKustomization(value) ? [] : toManifests(value, source, isListKind);
+
+/** Unlike kubectl, the library accepts a custom resource that has a field named `items`. */
+const isListKind = (kind: string): boolean => kind.endsWith('List');
 
 const isJsonPatch = (value: Json): boolean =>
   Array.isArray(value) &&
