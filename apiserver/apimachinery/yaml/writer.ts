@@ -78,8 +78,7 @@ const keyword = /^(?:y|n|yes|no|true|false|on|off|null|~|=|<<|[-+]?\.(?:inf|nan)
 /** Matches what some YAML parser reads as a number, a date or a base 60 number. */
 const numberLike =
   /^[-+]?(?:[\d_:]*(?:\.[\d_]*)?(?:e[-+\d_]+)?|_*0_*[box][\da-f_]*)$|^\d{4}-\d\d?-\d\d?(?:$|[t ])/i;
-const hasSyntax =
-  /^(?:[\s,[\]{}#&*!|>'"%@`]|[-?:](?: |$)|(?:---|\.\.\.)(?: |$))|[\t\n]|: | #|[:\s]$/;
+const hasSyntax = /^(?:[\s,[\]{}#&*!|>'"%@`]|[-?:](?: |$)|---|\.\.\.(?: |$))|[\t\n]|: | #|[:\s]$/;
 
 function formatString(text: string): string {
   const isPlain =

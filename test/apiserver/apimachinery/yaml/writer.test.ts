@@ -10,6 +10,10 @@ const readBack = (value: Json): unknown =>
   readDocuments(Buffer.from(stringifyYaml(value)))[0]?.value;
 
 describe('stringifyYaml', () => {
+  it('quotes a top-level key that would be read as a document separator', () => {
+    expect(readBack({ '---a': 1 })).toEqual({ '---a': 1 });
+  });
+
   it("writes kubectl's block style with sorted keys", () => {
     const value = {
       spec: { ports: [{ port: 80, name: 'http' }, [1, 2]], empty: { unset: undefined }, none: [] },
