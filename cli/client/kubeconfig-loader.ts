@@ -11,27 +11,35 @@ import {
 
 export type { ClientConfig, Cluster, User } from '../../apiserver/kubeconfig/kubeconfig.js';
 
+const localKubeconfig = join('frontdesk-data', 'kubeconfig');
+
 /** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
 export async function readClientConfig(path: string | undefined): Promise<ClientConfig> {
-  const paths = path === undefined ? findKubeconfigs() : [path];
+  const named = path === undefined ? listedKubeconfigs() : [path];
+  const paths = named.length > 0 ? named : [defaultKubeconfig()];
   const config = mergeKubeconfigs(await Promise.all(paths.map(readKubeconfig)));
   try {
-    return resolveCurrentContext(config);
+    const resolved = resolveCurrentContext(config);
+    // The working directory may be an untrusted checkout, and the server never writes `exec`.
+    if (named.length === 0 && paths[0] === localKubeconfig && resolved.user.exec !== undefined)
+      throw new Error('to run its exec plugin, name this file with --kubeconfig or KUBECONFIG');
+    return resolved;
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     throw new Error(`${paths.join(delimiter)}: ${cause.message}`, { cause });
   }
 }
 
-function findKubeconfigs(): readonly string[] {
+function listedKubeconfigs(): readonly string[] {
   const listed = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '');
-  if (listed.length > 0) {
-    // As in kubectl, missing files are skipped. If all are missing, reading the first reports it.
-    const existing = listed.filter((path) => existsSync(path));
-    return existing.length > 0 ? existing : listed.slice(0, 1);
-  }
-  const defaults = [join('frontdesk-data', 'kubeconfig'), join(homedir(), '.kube', 'config')];
+  // As in kubectl, missing files are skipped. If all are missing, reading the first reports it.
+  const existing = listed.filter((path) => existsSync(path));
+  return existing.length > 0 ? existing : listed.slice(0, 1);
+}
+
+function defaultKubeconfig(): string {
+  const defaults = [localKubeconfig, join(homedir(), '.kube', 'config')];
   const found = defaults.find((path) => existsSync(path));
-  if (found !== undefined) return [found];
+  if (found !== undefined) return found;
   throw new Error(`no kubeconfig at ${defaults.join(' or ')}; name one with KUBECONFIG=FILE`);
 }
