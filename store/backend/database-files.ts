@@ -37,6 +37,11 @@ export class DatabaseFiles {
     this.#steps = steps;
   }
 
+  /** Returns the path of the database without changing anything. The file need not exist. */
+  current(): string {
+    return this.#pathOf(this.#generations().at(-1) ?? 0);
+  }
+
   /** Returns the path to open, which is `db` unless an older generation is still open. */
   prepare(): string {
     const generation = this.#generations().at(-1) ?? 0;

@@ -18,6 +18,8 @@ import {
 export interface LmdbOptions {
   /** Whether a commit waits for fsync. Defaults to true. */
   readonly waitsForDisk?: boolean;
+  /** Whether the files may be deleted while they are open. Defaults to false. */
+  readonly isTemporary?: boolean;
   readonly files?: FileSteps;
 }
 
@@ -30,7 +32,8 @@ export async function openLmdbTables(dir: string, options: LmdbOptions = {}): Pr
   files.remove(join(dir, `${copyName}-lock`));
   const path = new DatabaseFiles(dir, files).prepare();
   checkTablesFile(path);
-  const open = await lmdbOpener(tableNames, { waitsForDisk: options.waitsForDisk ?? true });
+  const { waitsForDisk = true, isTemporary = false } = options;
+  const open = await lmdbOpener(tableNames, { waitsForDisk, isTemporary });
   const file = open(path);
   await file.created();
   return new LmdbTables(dir, file, open, files);

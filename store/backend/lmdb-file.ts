@@ -29,6 +29,8 @@ export interface FileView {
 export interface LmdbFileOptions {
   /** If false, a commit skips fsync and leaves the write to the operating system. */
   readonly waitsForDisk: boolean;
+  /** If true, the file may be deleted while it is open. Otherwise that fails the next commit. */
+  readonly isTemporary: boolean;
 }
 
 /**
@@ -40,7 +42,7 @@ const mapHeadroomBytes = 128 * 2 ** 20;
 /** Loads LMDB and returns a function that opens or creates a file synchronously. */
 export async function lmdbOpener(
   tableNames: readonly string[],
-  { waitsForDisk }: LmdbFileOptions,
+  { waitsForDisk, isTemporary }: LmdbFileOptions,
 ): Promise<(path: string) => LmdbFile> {
   const { open } = await import('lmdb');
   return (path) => {
@@ -67,7 +69,8 @@ export async function lmdbOpener(
     const binary = { encoding: 'binary', keyEncoding: 'binary' } as const;
     const openTable = (name: string): Table =>
       root.openDB<Uint8Array, Uint8Array>({ name, ...binary });
-    return new LmdbFile(path, root, new Map(tableNames.map((name) => [name, openTable(name)])));
+    const tables = new Map(tableNames.map((name) => [name, openTable(name)]));
+    return new LmdbFile(path, root, tables, isTemporary);
   };
 }
 
@@ -85,6 +88,7 @@ function reserveLockFile(path: string): void {
 
 export class LmdbFile {
   readonly #path: string;
+  readonly #isTemporary: boolean;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #tables: ReadonlyMap<string, Table>;
   readonly #views = new Set<Transaction>();
@@ -98,7 +102,9 @@ export class LmdbFile {
     path: string,
     root: RootDatabase<Uint8Array, Uint8Array>,
     tables: ReadonlyMap<string, Table>,
+    isTemporary: boolean,
   ) {
+    this.#isTemporary = isTemporary;
     this.#root = root;
     this.#tables = tables;
     this.#path = path;
@@ -130,7 +136,8 @@ export class LmdbFile {
     if (rejected.length > 0) await this.#commit(rejected, false);
     // Reads in this same event-loop iteration must see the commit.
     this.#root.resetReadTxn();
-    this.#sizeBytes = statSync(this.#path).size;
+    const stats = statSync(this.#path, { throwIfNoEntry: !this.#isTemporary });
+    this.#sizeBytes = stats?.size ?? this.#sizeBytes;
   }
 
   #checkMapCanGrow(writes: readonly FileWrite[]): void {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { BackupRefused } from '../backup/errors.js';
 import { openLmdbTables } from '../backend/lmdb-backend.js';
 import type { Tables } from '../backend/backend.js';
@@ -12,12 +12,14 @@ import type { Tables } from '../backend/backend.js';
 /**
  * The copy is removed when the process exits, and at once where open files can be removed.
  * @param member the `member` directory
+ * @param database the LMDB file, which may be a symbolic link or read-only
  */
 export async function copyOwnTables(
   member: string,
+  database: string,
   warn: (message: string) => void,
 ): Promise<Tables> {
-  const dataDir = dirname(member);
+  const dataDir = resolve(member, '..');
   // A running server listens on its lock socket, and one that stops cleanly removes it.
   const locks = fs.readdirSync(dataDir).filter((name) => /^lock-[0-9a-f]{16}$/.test(name));
   for (const name of locks)
@@ -33,8 +35,9 @@ export async function copyOwnTables(
     }
   };
   try {
-    fs.cpSync(join(member, 'snap'), copy, { recursive: true, mode: fs.constants.COPYFILE_FICLONE });
-    return await openLmdbTables(copy, { waitsForDisk: false });
+    fs.copyFileSync(database, join(copy, 'db'), fs.constants.COPYFILE_FICLONE);
+    fs.chmodSync(join(copy, 'db'), 0o600);
+    return await openLmdbTables(copy, { waitsForDisk: false, isTemporary: true });
   } finally {
     remove();
     if (fs.existsSync(copy)) process.once('exit', remove);

@@ -2,6 +2,7 @@
 // read. Values stay in the file, so memory use depends on the number of keys and not on their size.
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseFiles } from '../backend/database-files.js';
 import { openBbolt, type BboltFile } from '../backup/bbolt-reader.js';
 import { openFile, type ByteSource } from '../backup/byte-source.js';
 import { checkRow } from '../backup/validate-entry.js';
@@ -34,7 +35,7 @@ export async function openBackup(options: OpenBackupOptions): Promise<KeyValueSt
   const { path, member } = findDatabase(options.path);
   const tables =
     member !== undefined && hasMagic(headOf(path), 24, lmdbMagic)
-      ? await copyOwnTables(member, options.onWarning)
+      ? await copyOwnTables(member, path, options.onWarning)
       : await openEtcdTables(path, member, options);
   try {
     const machine = await StateMachine.load(tables, { clock: systemClock, quotaBytes: Infinity });
@@ -76,10 +77,11 @@ async function openEtcdTables(
 
 function findDatabase(path: string): { readonly path: string; readonly member?: string } {
   if (!fs.statSync(path).isDirectory()) return { path };
-  const member = [join(path, 'member'), path].find((it) => fs.existsSync(join(it, 'snap', 'db')));
-  if (member === undefined)
-    throw new BackupRefused(`${path} is not an etcd data directory: it has no member/snap/db`);
-  return { path: join(member, 'snap', 'db'), member };
+  for (const member of [join(path, 'member'), path]) {
+    const database = new DatabaseFiles(join(member, 'snap')).current();
+    if (fs.existsSync(database)) return { path: database, member };
+  }
+  throw new BackupRefused(`${path} is not an etcd data directory: it has no member/snap/db`);
 }
 
 function headOf(path: string): Buffer {

@@ -10,6 +10,7 @@ import { bodyOf, encodeObject } from '../../../apiserver/schema/protobuf/encode.
 import type { KeySummary } from '../../../apiserver/storage/key-summary.js';
 import { summaryText } from '../../../cli/output/summary-text.js';
 import { openBackup } from '../../../store/index.js';
+import { startStore } from '../../../store/start-store.js';
 import { realCluster, writeSnapshot } from '../../support/etcd-snapshot.js';
 import { openBackupProcess } from '../../support/opened-backup.js';
 import { runCommand } from '../../support/server-process.js';
@@ -148,6 +149,43 @@ describe('openBackup', () => {
     const { count } = await store.range({ key: Buffer.from('/registry/namespaces/shop') });
     await store.close();
     expect([count, warnings]).toEqual([1, [expect.stringContaining('the WAL cannot be read')]]);
+  });
+
+  describe('of a frontdesk data directory', () => {
+    const key = Buffer.from('a');
+    const original = join(folder, 'own');
+    beforeAll(async () => {
+      const store = await startStore({ dataDir: original });
+      await store.kv.txn({ compare: [], success: [{ type: 'put', key, value: key }], failure: [] });
+      await store.stop();
+    });
+    const moveBehindLink = (path: string): void => {
+      fs.renameSync(path, `${path}.moved`);
+      fs.symlinkSync(`${path}.moved`, path);
+    };
+
+    it.each([
+      ['a read-only database', (snap) => fs.chmodSync(join(snap, 'db'), 0o400)],
+      ['a symbolic link as its database', (snap) => moveBehindLink(join(snap, 'db'))],
+      ['a symbolic link as its snap directory', moveBehindLink],
+      [
+        'a later database generation',
+        (snap) => fs.renameSync(join(snap, 'db'), join(snap, 'db.generation-1')),
+      ],
+    ])('works on a copy of one with %s', async (_title, change) => {
+      const dataDir = fs.mkdtempSync(join(folder, 'own-'));
+      const snap = join(dataDir, 'member', 'snap');
+      fs.cpSync(original, dataDir, { recursive: true });
+      change(snap);
+      const files = () => fs.readdirSync(snap).map((name) => fs.readFileSync(join(snap, name)));
+      const before = Buffer.concat(files());
+      const store = await open(dataDir);
+      const { count } = await store.range({ key });
+      await store.txn({ compare: [], success: [{ type: 'delete', key }], failure: [] });
+      await store.close();
+      expect(count).toBe(1);
+      expect(Buffer.concat(files()).equals(before)).toBe(true);
+    });
   });
 
   it('fails reads once the file has changed', async () => {
