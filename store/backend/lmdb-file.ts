@@ -29,7 +29,7 @@ export interface FileView {
 export interface LmdbFileOptions {
   /** If false, a commit skips fsync and leaves the write to the operating system. */
   readonly waitsForDisk: boolean;
-  /** If true, the file may be deleted while it is open. Otherwise that fails the next commit. */
+  /** If true, the file may be deleted while it is open, and commits do not update its size. */
   readonly isTemporary: boolean;
 }
 
@@ -136,8 +136,7 @@ export class LmdbFile {
     if (rejected.length > 0) await this.#commit(rejected, false);
     // Reads in this same event-loop iteration must see the commit.
     this.#root.resetReadTxn();
-    const stats = statSync(this.#path, { throwIfNoEntry: !this.#isTemporary });
-    this.#sizeBytes = stats?.size ?? this.#sizeBytes;
+    if (!this.#isTemporary) this.#sizeBytes = statSync(this.#path).size;
   }
 
   #checkMapCanGrow(writes: readonly FileWrite[]): void {
