@@ -25,6 +25,7 @@ export const mayImport = {
   'store/state': [...storeBase, 'store/member-api', 'store/backend', 'store/auth'],
   'store/consensus': [
     ...storeBase,
+    'store/backend',
     'store/member-api',
     'store/consensus',
     'store/state',
@@ -34,6 +35,7 @@ export const mayImport = {
   'store/etcd-client': [...storeBase, 'store/member-api', 'store/etcd-server'],
   'store/backup': [
     ...storeBase,
+    'store/backend',
     'store/member-api',
     'store/data-dir',
     'store/state',
@@ -42,6 +44,7 @@ export const mayImport = {
   ],
   'store/import-etcd': [
     ...storeBase,
+    'store/backend',
     'store/member-api',
     'store/data-dir',
     'store/state',
