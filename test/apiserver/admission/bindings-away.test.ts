@@ -1,4 +1,5 @@
-// A write that comes while the store is away fails, and nothing beside it: a question whose answer nobody takes ends the server.
+// A write during a store outage must fail without leaving an unhandled promise rejection, which
+// would terminate the server.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { whenBound } from '../../../apiserver/admission/policies/binding-dispatcher.js';
 import { readBinding } from '../../../apiserver/admission/policies/policy.js';
@@ -16,7 +17,7 @@ afterAll(async () => {
   await desk.close();
 });
 
-it('policies are not begun with until it is known whether there are any', async () => {
+it('does not start policy evaluation if the bindings cannot be read', async () => {
   const { catalog, caches } = desk.deps;
   const plural = 'validatingadmissionpolicybindings';
   const bindings = new Registrations(catalog, caches, plural, readBinding);

@@ -1,4 +1,5 @@
-// A webhook that may be passed over when it fails: nobody is written past it by keeping it busy, or by making it say much.
+// Checks that a client cannot bypass a webhook with `failurePolicy: Ignore` by overloading it or by
+// provoking a large response.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
@@ -39,7 +40,7 @@ beforeAll(async () => {
   });
 });
 
-it('is asked about each write of who has many there that take long', async () => {
+it('calls the webhook even when the same user has many slow calls in flight', async () => {
   const admin = cluster.client();
   hook.answer = ({ request }) =>
     request.name === 'bad' ? { allowed: false, status: { message: 'never' } } : undefined;
@@ -54,7 +55,7 @@ it('is asked about each write of who has many there that take long', async () =>
   await ended;
 });
 
-it('is heard when it repeats what it refuses, however much that is', async () => {
+it('honors a denial whose message echoes a large object', async () => {
   hook.answer = ({ request }) => {
     const message = `not allowed: ${JSON.stringify(request.object?.['data'])}`;
     return { allowed: false, status: { message } };
@@ -63,7 +64,7 @@ it('is heard when it repeats what it refuses, however much that is', async () =>
   await expect(cluster.client().create(long)).rejects.toThrow('denied the request: not allowed');
 });
 
-it('is not passed over when it says more than is read', async () => {
+it('fails the request when the webhook response exceeds the parse limit', async () => {
   hook.answer = () => `[${'[],'.repeat(300_000)}1]`;
   await expect(cluster.client().create(configMap('a'))).rejects.toMatchObject({
     code: 500,

@@ -1,4 +1,5 @@
-// --admission-control-config-file: what is mistyped in it would not protect anybody, and so it ends the start.
+// Tests --admission-control-config-file. A misspelled field would silently disable a protection, so
+// it fails startup.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,14 +16,14 @@ afterAll(() => {
 
 const unknown = (field: string): string => `strict decoding error: unknown field "${field}"`;
 
-it('the file itself', async () => {
+it('rejects an unknown field in AdmissionConfiguration', async () => {
   const file = join(folder, 'admission.yaml');
   const kind = 'apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n';
   writeFileSync(file, `${kind}plugins: [{ name: PodSecurity, pth: other.yaml }]`);
   await expect(readPluginConfigurations(file)).rejects.toThrow(unknown('plugins[0].pth'));
 });
 
-it('the standards of pods', () => {
+it('rejects an unknown field in PodSecurityConfiguration', () => {
   const kind = {
     apiVersion: 'pod-security.admission.config.k8s.io/v1',
     kind: 'PodSecurityConfiguration',
@@ -35,12 +36,12 @@ it('the standards of pods', () => {
   expect(readSettings({ ...kind, defaults, exemptions }).isExempt('b')).toBe(true);
 });
 
-it('what needs a quota', () => {
+it('rejects an unknown field in ResourceQuotaConfiguration', () => {
   const kind = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'ResourceQuotaConfiguration' };
   expect(() => readLimited({ ...kind, limitedResource: [] })).toThrow(unknown('limitedResource'));
 });
 
-it('what webhooks are shown', async () => {
+it('rejects a WebhookAdmissionConfiguration without kubeConfigFile', async () => {
   const kind = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'WebhookAdmissionConfiguration' };
   const configuration = { ...kind, kubeConfigFil: '/etc/webhooks.kubeconfig' };
   await expect(

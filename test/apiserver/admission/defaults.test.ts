@@ -1,4 +1,4 @@
-// What new objects get, and what is refused, by the plugins that a real API server runs by default.
+// Tests the admission plugins that kube-apiserver enables by default.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
@@ -19,7 +19,7 @@ const claim = (name: string, spec: object = {}) =>
   });
 
 describe('a Pod', () => {
-  it('has the priority of its class, of the default one, or none', async () => {
+  it('gets its priority from its PriorityClass, the global default, or zero', async () => {
     expect((await pod('plain'))['spec']).toMatchObject({
       priority: 0,
       preemptionPolicy: 'PreemptLowerPriority',
@@ -41,17 +41,18 @@ describe('a Pod', () => {
     expect((await pod('usual'))['spec']).toMatchObject({ priority: 7 });
   });
 
-  it('keeps its priority when it comes once more without', async () => {
+  it('keeps its priority when an update omits it', async () => {
     await priorityClass('high', 1_000, { preemptionPolicy: 'Never' });
     const stored = await pod('web', { priorityClassName: 'high' });
-    const spec: JsonObject = { ...(stored['spec'] as JsonObject) }; // as: a Pod has one
+    // Safe because a Pod has a spec.
+    const spec: JsonObject = { ...(stored['spec'] as JsonObject) };
     delete spec['priority'];
     delete spec['preemptionPolicy'];
     const replaced = await cluster.client().update({ ...stored, spec });
     expect(replaced['spec']).toEqual(stored['spec']);
   });
 
-  it('stays five minutes on a node that has gone, unless it says how long', async () => {
+  it('gets 300-second not-ready and unreachable tolerations unless it sets its own', async () => {
     const taint = (key: string) => `node.kubernetes.io/${key}`;
     const own = { key: taint('unreachable'), operator: 'Exists', tolerationSeconds: 5 };
     const { spec } = await pod('a', { tolerations: [{ ...own, effect: 'NoExecute' }] });
@@ -71,7 +72,7 @@ describe('a Pod on a node', () => {
       status: { allocatable },
     });
 
-  it('says in which zone it runs', async () => {
+  it('gets the topology labels of the node', async () => {
     await makeNode();
     expect((await pod('given', { nodeName: 'n' })).metadata.labels).toEqual(zone);
     const bound = await pod('bound');
@@ -81,7 +82,7 @@ describe('a Pod on a node', () => {
     expect((await client().get(bound)).metadata.labels).toEqual(zone);
   });
 
-  it('grows no larger than the node', async () => {
+  it('cannot be resized beyond the allocatable resources of the node', async () => {
     await makeNode();
     const resources = { requests: { cpu: '1' } };
     const containers = [{ name: 'c', image: 'i:1', resources }];
@@ -101,7 +102,7 @@ describe('a Pod on a node', () => {
     });
   });
 
-  it('is changed only in ways that its node has declared to know', async () => {
+  it('cannot be resized if the node has not declared the required features', async () => {
     const node = await makeNode();
     const resources = { requests: { cpu: '1' } };
     const made = await pod('a', {
@@ -129,7 +130,7 @@ describe('a Pod on a node', () => {
   });
 });
 
-it('a claim and an Ingress get the class that is marked as the default', async () => {
+it('assigns the default StorageClass to a PVC and the default IngressClass to an Ingress', async () => {
   const marked = (prefix: string) => ({
     annotations: { [`${prefix}.kubernetes.io/is-default-class`]: 'true' },
   });
@@ -151,7 +152,7 @@ it('a claim and an Ingress get the class that is marked as the default', async (
   expect(ingress['spec']).toMatchObject({ ingressClassName: 'edge' });
 });
 
-it('a storage class may be the default by the older mark', async () => {
+it('honors the beta annotation for the default StorageClass', async () => {
   await cluster.client().create({
     ...{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', provisioner: 'example.com/x' },
     metadata: {
@@ -162,7 +163,7 @@ it('a storage class may be the default by the older mark', async () => {
   expect((await claim('a'))['spec']).toMatchObject({ storageClassName: 'old' });
 });
 
-it('a Pod tolerates what its RuntimeClass does, said once', async () => {
+it('merges the scheduling constraints of a RuntimeClass into a Pod without duplicates', async () => {
   const tolerations = [{ key: 'gpu', operator: 'Exists' }];
   const scheduling = { nodeSelector: { gpu: 'yes' }, tolerations };
   await make('node.k8s.io/v1', 'RuntimeClass', 'gpu', { handler: 'h', overhead: {}, scheduling });
@@ -177,13 +178,13 @@ it('a Pod tolerates what its RuntimeClass does, said once', async () => {
   );
 });
 
-it('of the secrets of a ServiceAccount only the names count', async () => {
+it('keeps only the names in the secrets of a ServiceAccount', async () => {
   const secrets = [{ name: 'a', kind: 'Secret', uid: 'x' }];
   const made = await make('v1', 'ServiceAccount', 'builder', { secrets });
   expect(made['secrets']).toEqual([{ name: 'a' }]);
 });
 
-it('a claim goes once no Pod on a node uses it', async () => {
+it('removes a deleted PVC only after no scheduled Pod uses it', async () => {
   const made = await claim('data');
   expect(made.metadata.finalizers).toEqual(['kubernetes.io/pvc-protection']);
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
@@ -198,7 +199,7 @@ it('a claim goes once no Pod on a node uses it', async () => {
   await cluster.untilGone(made);
 });
 
-it('a new node is for nobody before it is ready', async () => {
+it('adds the not-ready taint to a new Node', async () => {
   const node = await make('v1', 'Node', 'n');
   const taints = [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }];
   expect(node['spec']).toEqual({ taints });

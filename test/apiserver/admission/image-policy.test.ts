@@ -1,4 +1,4 @@
-// A program elsewhere that says which images may run.
+// Tests the ImagePolicyWebhook admission plugin.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,8 @@ let server: WebhookServer;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'frontdesk-'));
   server = await startWebhook((sent) => {
-    const review = sent as unknown as ImageReview; // as: this one is asked something else
+    // Safe because this webhook receives only ImageReviews.
+    const review = sent as unknown as ImageReview;
     const allowed = review.spec.containers.every(({ image }) => image.startsWith('good/'));
     return JSON.stringify({ ...review, status: { allowed, reason: allowed ? '' : 'unknown' } });
   });
@@ -47,7 +48,7 @@ const pod = (name: string, image: string) => ({
   spec: { containers: [{ name: 'c', image }] },
 });
 
-it('refuses a Pod whose images it does not know, and is asked once for a while', async () => {
+it('rejects a Pod whose image the backend denies and caches allowed reviews', async () => {
   const cluster = await clusterWith({});
   const before = server.reviews.length;
   for (const name of ['a', 'b']) await cluster.client().create(pod(name, 'good/x'));
@@ -59,7 +60,7 @@ it('refuses a Pod whose images it does not know, and is asked once for a while',
   });
 });
 
-it('lets Pods in when it cannot be asked, if the file says so', async () => {
+it('admits Pods on a backend failure only if defaultAllow is set', async () => {
   const lenient = await clusterWith({ defaultAllow: true, retryBackoff: 1 });
   const strict = await clusterWith({ retryBackoff: 1 });
   const { answer } = server;

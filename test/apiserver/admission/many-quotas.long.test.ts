@@ -1,4 +1,4 @@
-// More quotas in a namespace than a transaction can change.
+// Tests a namespace with more ResourceQuotas than one transaction can update.
 import { afterAll, beforeAll, beforeEach, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
@@ -13,15 +13,16 @@ const quotas = Array.from({ length: 130 }, (_, index) => ({
 async function allSay(count: string): Promise<void> {
   for (const quota of quotas)
     await cluster.until<KubeObject>(quota, ({ status }) => {
-      const { used } = status as { used?: Record<string, string> }; // as: a ResourceQuota's
+      // Safe because the object is a ResourceQuota.
+      const { used } = status as { used?: Record<string, string> };
       return used?.['count/configmaps'] === count;
     });
 }
 
-it('count what comes, and hold up no write', async () => {
+it('updates the usage of 130 quotas without blocking writes', async () => {
   const client = cluster.client();
   for (const quota of quotas) await client.create(quota);
-  // Each namespace has one from the beginning.
+  // Every namespace starts with one ConfigMap.
   await allSay('1');
   const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
   await client.create(map);

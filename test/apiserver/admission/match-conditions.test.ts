@@ -1,9 +1,9 @@
-// What a webhook or a policy asks before it is meant.
+// Tests the matchConditions of webhooks and admission policies.
 import { expect, it } from '@jest/globals';
 import { holdConditions } from '../../../apiserver/admission/match-conditions.js';
 import { compile } from '../../../apiserver/cel/environment.js';
 
-it('are not judged any more for who has left', async () => {
+it('stops evaluating match conditions when the request is aborted', async () => {
   const expression = '[1, 2, 3].all(a, a > 0)';
   const condition = { name: 'a', expression, program: compile(expression, { variables: {} }) };
   const leaving = new AbortController();

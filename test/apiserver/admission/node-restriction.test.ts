@@ -1,4 +1,4 @@
-// What a kubelet may write, with the plugin NodeRestriction.
+// Tests the NodeRestriction admission plugin, which limits what a kubelet may write.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
@@ -23,7 +23,7 @@ const pod = (name: string, nodeName: string, metadata: object = {}, spec: object
 const refused = (message: string) => ({ code: 403, message: expect.stringContaining(message) });
 
 describe('a node', () => {
-  it('makes itself, with labels that are its own to choose', async () => {
+  it('can create only its own Node and cannot set restricted labels or change taints', async () => {
     const a = kubelet('a');
     await expect(a.create(node('b'))).rejects.toMatchObject(
       refused('nodes "b" is forbidden: node "a" is not allowed to modify node "b"'),
@@ -43,7 +43,7 @@ describe('a node', () => {
     ).rejects.toMatchObject(refused('is not allowed to modify labels: x.k8s.io/y'));
   });
 
-  it('tells of the Pods that it runs by itself, which may refer to nothing', async () => {
+  it('can create only mirror Pods that it owns and that reference no other objects', async () => {
     const a = kubelet('a');
     const { metadata } = await a.create(node('a'));
     const annotations = { 'kubernetes.io/config.mirror': 'x' };
@@ -63,7 +63,7 @@ describe('a node', () => {
     expect(await a.create(pod('p', 'a', mirror))).toBeDefined();
   });
 
-  it('reports on its own Pods and evicts them, not those of others', async () => {
+  it('can update the status of and delete only its own Pods', async () => {
     const own = await cluster.client().create(pod('own', 'a'));
     const other = await cluster.client().create(pod('other', 'b'));
     const a = kubelet('a');
@@ -81,7 +81,7 @@ describe('a node', () => {
     await a.delete(own, { gracePeriodSeconds: 0 });
   });
 
-  it('keeps its own lease alone', async () => {
+  it('can create only its own Lease in kube-node-lease', async () => {
     const lease = (name: string, namespace: string) => ({
       ...{ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name, namespace } },
     });
@@ -96,10 +96,11 @@ describe('a node', () => {
   });
 });
 
-it('a node asks for tokens that its Pods and their drivers need', async () => {
+it('a node can request tokens only for audiences that its Pods use or that RBAC grants', async () => {
   const made = await start({ enableAdmissionPlugins: ['NodeRestriction'] });
   const admin = made.client();
-  const make = (object: object) => admin.create(object as Whole); // as: each has its kind and name
+  // Safe because every object has a kind and a name.
+  const make = (object: object) => admin.create(object as Whole);
   const rbac = 'rbac.authorization.k8s.io';
   await make({
     ...{ apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name: 'kubelet' } },

@@ -1,4 +1,4 @@
-// Plugins that run only when they are asked for, and what the configuration file says of them.
+// Tests the admission plugins that are disabled by default, and per-plugin configuration.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -74,7 +74,7 @@ const isCounted = ({ status }: { status?: { used?: object } }): boolean =>
 const scheduler = 'scheduler.alpha.kubernetes.io';
 
 describe('a Pod', () => {
-  it('comes with its namespace, pulls its image and tolerates the device it asks for', async () => {
+  it('gets an auto-provisioned namespace, pull policy Always and extended resource tolerations', async () => {
     const resources = { limits: { 'example.com/gpu': '1' } };
     const { spec } = await make(pod('a', 'new', {}, { resources }));
     expect(spec).toMatchObject({ containers: [{ imagePullPolicy: 'Always' }] });
@@ -83,7 +83,7 @@ describe('a Pod', () => {
     expect(spec).toMatchObject({ tolerations: expect.arrayContaining([toleration, short]) });
   });
 
-  it('goes where its namespace says, with what this tolerates', async () => {
+  it('gets the node selector and default tolerations of its namespace', async () => {
     const dedicated = { key: 'dedicated', operator: 'Exists' };
     const allowed = [dedicated, { operator: 'Exists', key: 'node.kubernetes.io/not-ready' }];
     const annotations = {
@@ -109,7 +109,7 @@ describe('a Pod', () => {
     );
   });
 
-  it('keeps others off its node, not off a zone', async () => {
+  it('may use required anti-affinity only with the hostname topology key', async () => {
     const term = { topologyKey: 'zone', labelSelector: { matchLabels: { a: 'b' } } };
     const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
     await expect(make(pod('a', 'default', { affinity: { podAntiAffinity } }))).rejects.toThrow(
@@ -117,7 +117,7 @@ describe('a Pod', () => {
     );
   });
 
-  it('meets the standard of the file, where no label says otherwise', async () => {
+  it('must meet the configured PodSecurity default unless its namespace is exempt or labeled', async () => {
     const spec = { hostNetwork: true };
     await expect(make(pod('a', 'default', spec))).rejects.toThrow('PodSecurity "baseline:latest"');
     expect(await make(pod('a', 'free', spec))).toBeDefined();
@@ -128,7 +128,7 @@ describe('a Pod', () => {
   });
 });
 
-it('what is rare may be used only under a quota that counts it', async () => {
+it('ResourceQuota admits limitedResources only under a quota that covers them', async () => {
   const devices = { resources: { limits: { 'example.com/fpga': '1' } } };
   const critical = { priorityClassName: 'system-node-critical' };
   await expect(make(pod('a', 'kube-system', {}, devices))).rejects.toThrow(
@@ -152,7 +152,7 @@ it('what is rare may be used only under a quota that counts it', async () => {
   expect(await make(pod('a', 'kube-system', {}, devices))).toBeDefined();
 });
 
-it('a Service keeps the external addresses it has, and gets no more', async () => {
+it('DenyServiceExternalIPs rejects a Service with external IPs', async () => {
   const service = (externalIPs: string[]) => ({
     ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'a', namespace: 'default' } },
     spec: { ports: [{ port: 80 }], externalIPs },
@@ -163,7 +163,7 @@ it('a Service keeps the external addresses it has, and gets no more', async () =
   expect(await make(service([]))).toBeDefined();
 });
 
-it('Events come as often as the file says', async () => {
+it('EventRateLimit rejects Events beyond the configured burst', async () => {
   const event = (name: string) => ({
     ...{ apiVersion: 'v1', kind: 'Event', metadata: { name, namespace: 'default' } },
     involvedObject: { kind: 'Pod', namespace: 'default', name: 'a' },
@@ -176,7 +176,7 @@ it('Events come as often as the file says', async () => {
   });
 });
 
-it('who makes an owner wait for the end of an object may set finalizers on it', async () => {
+it('blockOwnerDeletion requires permission to set finalizers on the owner', async () => {
   const admin = cluster.client();
   const group = 'rbac.authorization.k8s.io';
   const rules = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['*'] }];
@@ -202,13 +202,13 @@ it('who makes an owner wait for the end of an object may set finalizers on it', 
     ),
   });
   expect(await admin.create(map('b', true))).toBeDefined();
-  // Who may hold up anything needs no kind that is known.
+  // A user who may set finalizers on every resource can reference an unknown kind.
   const unknown = { ...reference, kind: 'Sekret', blockOwnerDeletion: true };
   const held = { ...map('c', true), metadata: { name: 'c', ownerReferences: [unknown] } };
   expect(await admin.create(held)).toBeDefined();
 });
 
-it('who gives an object another owner may delete it', async () => {
+it('changing ownerReferences requires permission to delete the object', async () => {
   const group = 'rbac.authorization.k8s.io';
   const metadata = { name: 'writer' };
   await make({
@@ -239,7 +239,7 @@ it('who gives an object another owner may delete it', async () => {
   );
 });
 
-it('a plugin that cannot be configured as the file says ends the start', async () => {
+it('startup fails if the file configures a plugin that takes no configuration', async () => {
   const file = join(folder, 'wrong.yaml');
   const kinds = 'apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n';
   writeFileSync(file, `${kinds}plugins: [{ name: LimitRanger, configuration: {} }]`);
@@ -248,7 +248,7 @@ it('a plugin that cannot be configured as the file says ends the start', async (
   );
 });
 
-it('who may set finalizers outside of namespaces may not on an owner within one', async () => {
+it('cluster-scoped ABAC permission on finalizers does not cover a namespaced owner', async () => {
   const authorizationPolicyFile = join(folder, 'policies.jsonl');
   const policies = [
     { namespace: '', resource: 'secrets' },

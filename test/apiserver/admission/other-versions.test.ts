@@ -1,4 +1,5 @@
-// Policies and webhooks that speak of another version of a custom resource than the one it is written in.
+// Tests policies and webhooks that match a different version of a custom resource than the request
+// uses (`matchPolicy: Equivalent`).
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { host, hostDefinition, startConverter } from '../../support/converted-hosts.js';
@@ -73,13 +74,13 @@ const policy = async (
   const actions = kind.startsWith('Validating') && { validationActions: ['Warn'] };
   await admin.apply({ ...about, kind: `${kind}Binding`, spec: { policyName: 'p', ...actions } });
 };
-/** What a conversion webhook answers that changes nothing but the version. */
+/** Builds a ConversionReview response that changes only the apiVersion. */
 function renamed(apiVersion: string, request: Review['request']): string {
   const { uid, desiredAPIVersion, objects } = request;
   const convertedObjects = (objects as object[]).map((object) => ({
     ...object,
     apiVersion: desiredAPIVersion,
-  })); // as: a conversion's
+  })); // Safe because a ConversionReview request contains a list of objects.
   const response = { uid, result: { status: 'Success' }, convertedObjects };
   return JSON.stringify({ apiVersion, kind: 'ConversionReview', response });
 }
@@ -94,7 +95,7 @@ const filling = {
   ],
 };
 
-it('fill in what only the stored version knows', async () => {
+it('a mutating policy can set a field that only the storage version has', async () => {
   const admin = cluster.client();
   await policy('MutatingAdmissionPolicy', 'boxes', filling);
   const made = await admin.create(box('v1', 'a', { size: 'L' }));
@@ -105,41 +106,48 @@ it('fill in what only the stored version knows', async () => {
   expect(await admin.get(box('v2', 'a'))).toMatchObject({ spec: { size: 'L', colour: 'red' } });
 });
 
-it.each(['Box', 'Crate'])('so do webhooks, of a %s', async (kind) => {
-  const admin = cluster.client();
-  const { answer } = hook;
-  const filled = [{ op: 'add', path: '/spec/colour', value: 'red' }];
-  const patch = Buffer.from(JSON.stringify(filled)).toString('base64');
-  hook.answer = ({ apiVersion, request }) =>
-    'desiredAPIVersion' in request
-      ? renamed(apiVersion, request)
-      : { allowed: true, patchType: 'JSONPatch', patch };
-  const rule = { apiGroups: ['example.com'], apiVersions: ['v2'], resources: ['boxes', 'crates'] };
-  await admin.create({
-    apiVersion: 'admissionregistration.k8s.io/v1',
-    kind: 'MutatingWebhookConfiguration',
-    metadata: { name: 'fill' },
-    webhooks: [
-      {
-        name: 'fill.example.com',
-        clientConfig: { url: hook.url, caBundle: hook.caBundle },
-        rules: [{ ...rule, operations: ['CREATE'] }],
-        sideEffects: 'None',
-        admissionReviewVersions: ['v1'],
-      },
-    ],
-  });
-  try {
-    const made = await admin.create(box('v1', 'a', { size: 'L' }, kind));
-    expect(made['spec']).toEqual({ size: 'L' });
-    const { spec } = await admin.get(box('v2', 'a', {}, kind));
-    expect(spec).toEqual({ size: 'L', colour: 'red' });
-  } finally {
-    hook.answer = answer;
-  }
-});
+it.each(['Box', 'Crate'])(
+  'a mutating webhook can set a field that only the storage version of a %s has',
+  async (kind) => {
+    const admin = cluster.client();
+    const { answer } = hook;
+    const filled = [{ op: 'add', path: '/spec/colour', value: 'red' }];
+    const patch = Buffer.from(JSON.stringify(filled)).toString('base64');
+    hook.answer = ({ apiVersion, request }) =>
+      'desiredAPIVersion' in request
+        ? renamed(apiVersion, request)
+        : { allowed: true, patchType: 'JSONPatch', patch };
+    const rule = {
+      apiGroups: ['example.com'],
+      apiVersions: ['v2'],
+      resources: ['boxes', 'crates'],
+    };
+    await admin.create({
+      apiVersion: 'admissionregistration.k8s.io/v1',
+      kind: 'MutatingWebhookConfiguration',
+      metadata: { name: 'fill' },
+      webhooks: [
+        {
+          name: 'fill.example.com',
+          clientConfig: { url: hook.url, caBundle: hook.caBundle },
+          rules: [{ ...rule, operations: ['CREATE'] }],
+          sideEffects: 'None',
+          admissionReviewVersions: ['v1'],
+        },
+      ],
+    });
+    try {
+      const made = await admin.create(box('v1', 'a', { size: 'L' }, kind));
+      expect(made['spec']).toEqual({ size: 'L' });
+      const { spec } = await admin.get(box('v2', 'a', {}, kind));
+      expect(spec).toEqual({ size: 'L', colour: 'red' });
+    } finally {
+      hook.answer = answer;
+    }
+  },
+);
 
-it('hold also when theirs is served no more', async () => {
+it('a policy applies even if the version it matches is not served', async () => {
   const message = "object.apiVersion + ' ' + object.spec.size";
   const validations = [{ expression: 'false', messageExpression: message }];
   await policy('ValidatingAdmissionPolicy', 'boxes', { validations }, 'v1beta1');
@@ -149,7 +157,7 @@ it('hold also when theirs is served no more', async () => {
   expect(warnings).toEqual([expect.stringContaining('example.com/v1beta1 L')]);
 });
 
-it('hold for a status only where their own version has one', async () => {
+it('a policy applies to /status only if the version it matches has that subresource', async () => {
   const warnings: string[] = [];
   const options = { onWarning: (text: string) => warnings.push(text) };
   const status = cluster
@@ -164,7 +172,7 @@ it('hold for a status only where their own version has one', async () => {
   expect(warnings).toEqual([expect.stringContaining('seen')]);
 });
 
-it('are shown what their version does not know, and merge nothing into it', async () => {
+it('a policy sees fields unknown to its version, and ApplyConfiguration fails on them', async () => {
   const admin = cluster.client();
   const validations = [{ expression: '!has(object.spec.old)' }];
   await policy('ValidatingAdmissionPolicy', 'boxes', { validations });
@@ -177,7 +185,7 @@ it('are shown what their version does not know, and merge nothing into it', asyn
   );
 });
 
-it('refuse what they cannot be shown, unless they may fail', async () => {
+it('a policy denies a request if conversion fails, unless failurePolicy is Ignore', async () => {
   const admin = cluster.client();
   const { answer } = hook;
   hook.answer = () => '{}';

@@ -1,4 +1,4 @@
-// Who may give an object an owner, and make the owner wait for its end.
+// Tests the OwnerReferencesPermissionEnforcement admission plugin.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
@@ -14,7 +14,7 @@ const rbac = 'rbac.authorization.k8s.io';
 const maps = { apiGroups: [''], resources: ['configmaps'] };
 const write = ['get', 'create', 'update', 'patch'];
 
-/** By user. */
+/** RBAC rules by user name. */
 const rights = {
   writer: [{ ...maps, verbs: write }],
   owner: [
@@ -67,25 +67,25 @@ const noKind = refused(
 );
 
 describe('a new object', () => {
-  it('may have any owner that does not wait for it', async () => {
+  it('may have any owner if blockOwnerDeletion is not set', async () => {
     const waitsNot = { ...unserved, blockOwnerDeletion: false };
     expect(await create('writer', secret('other', false), waitsNot)).toBeDefined();
   });
 
-  it('makes an owner wait if its creator may change the finalizers of that one', async () => {
+  it('may set blockOwnerDeletion only if its creator can update the finalizers of the owner', async () => {
     await expect(create('writer', secret('mine'))).rejects.toMatchObject(noFinalizers);
     await expect(create('owner', secret('mine'), secret('b'))).rejects.toMatchObject(noFinalizers);
     expect(await create('owner', secret('mine'))).toBeDefined();
   });
 
-  it('is refused for the first of its owners that cannot be', async () => {
+  it('is rejected with the error for the first offending owner reference', async () => {
     await expect(create('writer', secret('b'), unserved)).rejects.toMatchObject(noFinalizers);
     await expect(create('writer', unserved, secret('b'))).rejects.toMatchObject(noKind);
   });
 });
 
-describe('an object that is there', () => {
-  it('gets and loses owners by who may delete it', async () => {
+describe('an existing object', () => {
+  it('can have its owners changed only by a user who can delete it', async () => {
     await create(undefined, secret('b', false));
     await expect(change('writer')).rejects.toMatchObject(noDeletion);
     await expect(change('writer', secret('c', false))).rejects.toMatchObject(noDeletion);
@@ -93,7 +93,7 @@ describe('an object that is there', () => {
     expect(await change('owner', secret('c', false))).toBeDefined();
   });
 
-  it('goes on making an owner wait, whoever changes the others', async () => {
+  it('needs finalizer permission only for newly blocking owner references', async () => {
     await create(undefined, secret('b'));
     expect(await change('owner', secret('c', false), secret('b'))).toBeDefined();
     await expect(change('owner', secret('c'), secret('b'))).rejects.toMatchObject(noFinalizers);

@@ -1,4 +1,5 @@
-// The pod security standards: each control as a real API server words it, and what a namespace's labels do.
+// Tests the Pod Security Standards against messages recorded from kube-apiserver, and the namespace
+// labels that apply them.
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import {
@@ -15,15 +16,16 @@ const file = new URL('../../../../test/apiserver/admission/pod-security.json', i
 const { specs, answers } = JSON.parse(readFileSync(file, 'utf8')) as {
   specs: Record<string, JsonObject>;
   answers: Record<string, Record<string, string>>;
-}; // as: recorded in this form
+}; // Safe because the fixture was recorded in this format.
 
 const standards = Object.keys(answers).map((text) => {
   const [level = '', version = ''] = text.split(':');
   const minor = Number(version.replace('v1.', ''));
-  return { level: level as Level, version: minor }; // as: recorded with these levels
+  // Safe because the fixture contains only valid levels.
+  return { level: level as Level, version: minor };
 });
 
-it.each(standards)('$level, version $version, is judged as by a real API server', (standard) => {
+it.each(standards)('matches kube-apiserver for level $level, version $version', (standard) => {
   const recorded = answers[standardText(standard)] ?? {};
   const ours = Object.keys(recorded).map((name) => {
     const spec = specs[name] ?? {};
@@ -32,7 +34,7 @@ it.each(standards)('$level, version $version, is judged as by a real API server'
   expect(Object.fromEntries(ours)).toEqual(recorded);
 });
 
-it('a Pod whose users are its own may run as root since 1.35', () => {
+it('allows a Pod in a user namespace to run as root from 1.35 on', () => {
   const titles = (level: Level, version: number | undefined, hostUsers: boolean): string[] =>
     atOnce(violations({ spec: { ...specs['userns'], hostUsers } }, { level, version })).map(
       ({ title }) => title,
@@ -45,7 +47,7 @@ it('a Pod whose users are its own may run as root since 1.35', () => {
   expect(titles('restricted', undefined, true)).toEqual(['procMount', ...asRoot]);
 });
 
-it('before 1.19 annotations said which system calls are forbidden', () => {
+it('checks seccomp annotations only before 1.19', () => {
   const annotations = {
     'seccomp.security.alpha.kubernetes.io/pod': 'runtime/default',
     'container.seccomp.security.alpha.kubernetes.io/c': 'unconfined',
@@ -60,7 +62,7 @@ it('before 1.19 annotations said which system calls are forbidden', () => {
   expect(told(19)).toBe('');
 });
 
-it('a Pod with thousands of containers is judged one control after the other', () => {
+it('yields between checks for a Pod with thousands of containers', () => {
   const containers = Array.from({ length: 5_000 }, (_, i) => ({ name: `c${i}`, image: 'i' }));
   const steps = violations({ spec: { containers } }, { level: 'restricted', version: undefined });
   let count = 0;
@@ -85,7 +87,7 @@ describe('a namespace', () => {
     return heard;
   };
 
-  it('refuses Pods below its level, and warns of what would make them', async () => {
+  it('rejects Pods that violate its level and warns about workloads that would create them', async () => {
     const client = cluster.client();
     await client.create(namespace({ [`${label}enforce`]: 'restricted' }));
     await expect(client.create(pod)).rejects.toMatchObject({
@@ -113,7 +115,7 @@ describe('a namespace', () => {
     ]);
   });
 
-  it('that becomes stricter tells of the Pods that it has', async () => {
+  it('warns about existing Pods when its level is raised', async () => {
     const client = cluster.client();
     const made = await client.create(namespace({}));
     await client.create(pod);
@@ -126,7 +128,7 @@ describe('a namespace', () => {
     ]);
   });
 
-  it('that has become stricter lets the Pods start that wait in it, and no other image', async () => {
+  it('with a raised level lets existing Pods be ungated but rejects an image change', async () => {
     const client = cluster.client();
     const made = await client.create(namespace({}));
     await client.create({ ...pod, spec: { ...spec, schedulingGates: [{ name: 'a.b/queue' }] } });
@@ -141,7 +143,7 @@ describe('a namespace', () => {
     });
   });
 
-  it('with a level that there is not is refused', async () => {
+  it('is rejected if its label names an unknown level', async () => {
     await expect(
       cluster.client().create(namespace({ [`${label}enforce`]: 'strict' })),
     ).rejects.toThrow('must be one of privileged, baseline, restricted');

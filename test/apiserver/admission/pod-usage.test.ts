@@ -1,4 +1,4 @@
-// What a Pod uses of a quota while it is resized, started and deleted.
+// Tests the quota usage of a Pod during startup, resize and deletion.
 import { expect, it } from '@jest/globals';
 import { podUsage } from '../../../apiserver/admission/plugins/resource-quota/pod-usage.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -12,7 +12,8 @@ const container = (name: string, cpu: string, more: object = {}) => ({
 });
 
 function cpuOf(spec: object, status: object = {}, metadata: object = {}): string | undefined {
-  const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec, status } as KubeObject; // as: what counts of it
+  // Safe because podUsage reads only these fields.
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec, status } as KubeObject;
   const cpu = podUsage(pod, nowMs).get('requests.cpu');
   return cpu && formatQuantity(cpu);
 }
@@ -25,10 +26,14 @@ const infeasible = { conditions: [{ type: 'PodResizePending', reason: 'Infeasibl
 const leaving = { deletionTimestamp: '2025-12-31T23:59:00Z' };
 
 it.each<[string, string | undefined, string | undefined]>([
-  ['its containers together', cpuOf({ containers: [main, container('b', '500m')] }), '1500m'],
-  ['its overhead, too', cpuOf({ containers: [main], overhead: { cpu: '250m' } }), '1250m'],
+  ['the sum of its containers', cpuOf({ containers: [main, container('b', '500m')] }), '1500m'],
   [
-    'what a sidecar and an init container need at one time',
+    'the sum of its containers and overhead',
+    cpuOf({ containers: [main], overhead: { cpu: '250m' } }),
+    '1250m',
+  ],
+  [
+    'the peak of a sidecar plus an init container',
     cpuOf({
       containers: [main],
       initContainers: [container('s', '1', { restartPolicy: 'Always' }), container('i', '3')],
@@ -36,27 +41,27 @@ it.each<[string, string | undefined, string | undefined]>([
     '4',
   ],
   [
-    'what it says for itself',
+    'the pod-level request if set',
     cpuOf({ containers: [main], resources: { requests: { cpu: '5' } } }),
     '5',
   ],
-  ['what it still has while it shrinks', cpuOf({ containers: [main] }, held('2')), '2'],
+  ['the actual request during a downsize', cpuOf({ containers: [main] }, held('2')), '2'],
   [
-    'what it has when its node cannot give more',
+    'the actual request if a resize is infeasible',
     cpuOf({ containers: [main] }, { ...held('500m'), ...infeasible }),
     '500m',
   ],
-  ['nothing once it has ended', cpuOf({ containers: [main] }, { phase: 'Failed' }), undefined],
+  ['absent in a terminal phase', cpuOf({ containers: [main] }, { phase: 'Failed' }), undefined],
   [
-    'all of it within its grace',
+    'unchanged during the deletion grace period',
     cpuOf({ containers: [main] }, {}, { ...leaving, deletionGracePeriodSeconds: 60 }),
     '1',
   ],
   [
-    'nothing when it should be long gone',
+    'absent after the deletion grace period',
     cpuOf({ containers: [main] }, {}, { ...leaving, deletionGracePeriodSeconds: 30 }),
     undefined,
   ],
-])('a Pod uses %s', (_what, cpu, expected) => {
+])('Pod CPU usage is %s', (_what, cpu, expected) => {
   expect(cpu).toBe(expected);
 });

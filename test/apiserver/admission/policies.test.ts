@@ -1,4 +1,4 @@
-// Admission policies: expressions that refuse, warn or change.
+// Tests ValidatingAdmissionPolicy and MutatingAdmissionPolicy.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
@@ -48,7 +48,7 @@ const configMap = (name: string, data: Record<string, string> = {}, namespace = 
 
 const denied = `configmaps "a" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: `;
 
-it('refuses what an expression is false for, in its words and for its reason', async () => {
+it('denies a request with the message and reason of the failed validation', async () => {
   const admin = cluster.client();
   const variables = [{ name: 'size', expression: 'size(object.data)' }];
   const rules = [
@@ -75,7 +75,7 @@ it('refuses what an expression is false for, in its words and for its reason', a
   });
 });
 
-it('shows nothing in a message that depends on who may do what', async () => {
+it('ignores a messageExpression that depends on the authorizer', async () => {
   const admin = cluster.client();
   const expression = `authorizer.group('').resource('pods').check('get').allowed()`;
   const variables = [{ name: 'mayRead', expression }];
@@ -88,7 +88,7 @@ it('shows nothing in a message that depends on who may do what', async () => {
   });
 });
 
-it('warns where the binding says so, and in the namespaces that it names', async () => {
+it('warns for a Warn binding, only in namespaces that match its selector', async () => {
   const admin = cluster.client();
   const labels = { tier: 'strict' };
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'strict', labels } });
@@ -105,7 +105,7 @@ it('warns where the binding says so, and in the namespaces that it names', async
   ]);
 });
 
-it('takes parameters from the object that the binding names', async () => {
+it('reads params from the object that the binding references', async () => {
   const admin = cluster.client();
   await admin.create(configMap('limits', { max: '1' }));
   const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
@@ -125,7 +125,7 @@ it('takes parameters from the object that the binding names', async () => {
   await expect(admin.create(configMap('b'))).rejects.toThrow('no params found for policy binding');
 });
 
-it('follows variables that rest on each other, however many', async () => {
+it('evaluates a chain of 500 dependent variables', async () => {
   const admin = cluster.client();
   const variables = Array.from({ length: 500 }, (_, index) => ({
     name: `v${index}`,
@@ -136,7 +136,7 @@ it('follows variables that rest on each other, however many', async () => {
   await expect(admin.create(configMap('a'))).rejects.toThrow('failed expression: variables.v499');
 });
 
-it('has a budget for all rules together', async () => {
+it('shares one cost budget among all validations', async () => {
   const admin = cluster.client();
   const expression = 'lists.range(300).all(x, lists.range(300).all(y, x + y >= 0))';
   await admin.create(policy({ validations: Array.from({ length: 40 }, () => ({ expression })) }));
@@ -144,7 +144,7 @@ it('has a budget for all rules together', async () => {
   await expect(admin.create(configMap('a'))).rejects.toThrow('running out of cost budget');
 });
 
-it('asks who may do what', async () => {
+it('exposes the authorizer to expressions', async () => {
   const admin = cluster.client();
   const expression = `authorizer.group('').resource('secrets').namespace('default').check('create').allowed() && authorizer.requestResource.check('delete').allowed()`;
   await admin.create(policy({ validations: [{ expression }] }));
@@ -152,7 +152,7 @@ it('asks who may do what', async () => {
   await admin.create(configMap('a'));
 });
 
-it('refuses what it cannot evaluate, unless it may fail', async () => {
+it('denies a request on an evaluation error unless failurePolicy is Ignore', async () => {
   const admin = cluster.client();
   await admin.create(policy({ validations: [{ expression: 'object.data.missing == 1' }] }));
   await admin.create(binding());
@@ -170,7 +170,7 @@ it.each([
     {},
   ],
   [
-    'parameters of a kind that nobody serves',
+    'parameters of a kind that is not served',
     `denied request: failed to configure policy: failed to find resource referenced by paramKind: 'a.io/v1, Kind=A'`,
     { paramKind: { apiVersion: 'a.io/v1', kind: 'A' } },
   ],
@@ -182,7 +182,7 @@ it.each([
       auditAnnotations: [{ key: 'k', valueExpression: 'string(object.data.b)' }],
     },
   ],
-])('refuses because of %s, where the binding only warns', async (_, why, more) => {
+])('denies a request because of %s, even with a Warn binding', async (_, why, more) => {
   const admin = cluster.client();
   const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
   await admin.create(policy({ paramKind, validations: [{ expression: 'true' }], ...more }));
@@ -191,7 +191,7 @@ it.each([
   await expect(admin.create(configMap('a', { a: 'b' }))).rejects.toThrow(why);
 });
 
-it('is refused when an expression does not compile', async () => {
+it('rejects a policy whose expression does not compile', async () => {
   const wrong = policy({ validations: [{ expression: 'object.data ==' }, { expression: '1' }] });
   await expect(cluster.client().create(wrong)).rejects.toThrow(
     /spec\.validations\[0\]\.expression: Invalid value: "object.data ==": compilation failed: ERROR: <input>:1:15/,
@@ -199,7 +199,7 @@ it('is refused when an expression does not compile', async () => {
 });
 
 it.each(['request.userInfo.username', 'namespaceObject.metadata.name', 'variables.who', 'null'])(
-  'may annotate the audit with %s',
+  'accepts the audit annotation expression %s',
   async (valueExpression) => {
     const variables = [{ name: 'who', expression: 'request.userInfo.groups[0]' }];
     const auditAnnotations = [{ key: 'who', valueExpression }];
@@ -207,7 +207,7 @@ it.each(['request.userInfo.username', 'namespaceObject.metadata.name', 'variable
   },
 );
 
-it('tells in the status which expressions do not fit their objects', async () => {
+it('reports type-checking warnings in the policy status', async () => {
   const admin = cluster.client();
   const variables = [{ name: 'replicas', expression: 'object.spec.replicas' }];
   const validations = [
@@ -219,7 +219,8 @@ it('tells in the status which expressions do not fit their objects', async () =>
   const matchConstraints = about('deployments', 'apps');
   await admin.create(policy({ paramKind, matchConstraints, variables, validations }));
   const isChecked = ({ status }: KubeObject): boolean =>
-    integer(status as JsonObject, 'observedGeneration') === 1; // as: it has one from the start
+    // Safe because a policy has a status from its creation.
+    integer(status as JsonObject, 'observedGeneration') === 1;
   await until(admin, policy({}), isChecked);
   expect((await admin.get(policy({})))['status']).toEqual({
     observedGeneration: 1,
@@ -238,7 +239,7 @@ it('tells in the status which expressions do not fit their objects', async () =>
   });
 });
 
-it('changes an object by a configuration and by a patch, one after the other', async () => {
+it('applies ApplyConfiguration and JSONPatch mutations in order', async () => {
   const admin = cluster.client();
   const mutations = [
     {
@@ -260,7 +261,7 @@ it('changes an object by a configuration and by a patch, one after the other', a
   expect(metadata.labels).toEqual({ 'a/b': 'c', size: '1' });
 });
 
-it('leaves an object alone when a test of its patch fails, and refuses a patch that does not fit', async () => {
+it('skips a JSONPatch whose test fails and denies a request if a patch is invalid', async () => {
   const admin = cluster.client();
   const patched = (name: string, ...steps: readonly string[]) => ({
     ...policy(

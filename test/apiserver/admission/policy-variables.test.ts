@@ -1,4 +1,4 @@
-// What the expressions of a policy know of its variables and of the objects that it is for, when it is written.
+// Tests the compilation and type checking of admission policy variables and expressions.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
@@ -33,7 +33,7 @@ it.each([
   ['request', `variables.v.foo == 'a'`],
   ['[request.userInfo]', 'variables.v[0].foo == 1'],
   [`authorizer.path('/').check('get')`, 'variables.v.allowed()'],
-])('may use a variable that is %s as anything: %s', async (variable, expression) => {
+])('treats the variable %s as dyn in %s', async (variable, expression) => {
   expect(await cluster.client().create(using(variable, expression))).toBeDefined();
 });
 
@@ -41,18 +41,18 @@ it.each([
   ['request.userInfo.groups', 'variables.v[0] == 1', `applied to '(string, int)'`],
   [`{'a': 1}`, `variables.v.a == 'x'`, `applied to '(int, string)'`],
   ['1', 'variables.w == 1', `undefined field 'w'`],
-])('knows of a variable that is %s what %s gets wrong', async (variable, expression, why) => {
+])('infers the type of the variable %s and rejects %s', async (variable, expression, why) => {
   await expect(cluster.client().create(using(variable, expression))).rejects.toThrow(why);
 });
 
-it('is told of a variable that does not compile, and not of those who use it', async () => {
+it('reports a variable that does not compile, but not the expressions that use it', async () => {
   const message = expect.not.stringContaining('validations');
   const wrong = cluster.client().create(using('none', 'variables.v == 1'));
   await expect(wrong).rejects.toMatchObject({ code: 422, message });
   await expect(wrong).rejects.toThrow('spec.variables[0].expression');
 });
 
-it('names blank messages, and versions that are none', async () => {
+it('rejects a blank messageExpression and a malformed paramKind version', async () => {
   const validations = [{ expression: 'true', messageExpression: ' ' }];
   const paramKind = { apiVersion: 'a/b/c', kind: 'Foo' };
   const wrong = cluster.client().create(policy({ paramKind, validations }));
@@ -64,7 +64,7 @@ it('names blank messages, and versions that are none', async () => {
   );
 });
 
-it('tells a binding that has a name and a selector of both', async () => {
+it('reports both fields if a paramRef has a name and a selector', async () => {
   const paramRef = { name: 'a', selector: {}, parameterNotFoundAction: 'Deny' };
   const both = {
     apiVersion,
@@ -78,7 +78,7 @@ it('tells a binding that has a name and a selector of both', async () => {
   );
 });
 
-it('finds no fault with fields whose names are words of the language, nor with variables that are objects', async () => {
+it('type-checks reserved-word field names and object variables without warnings', async () => {
   const admin = cluster.client();
   const variables = [{ name: 'meta', expression: 'object.metadata' }];
   const validations = [
@@ -87,7 +87,8 @@ it('finds no fault with fields whose names are words of the language, nor with v
   ];
   await admin.create(policy({ variables, validations }));
   const isChecked = ({ status }: KubeObject): boolean =>
-    integer(status as JsonObject, 'observedGeneration') === 1; // as: it has one from the start
+    // Safe because a policy has a status from its creation.
+    integer(status as JsonObject, 'observedGeneration') === 1;
   await until(admin, policy({}), isChecked);
   expect((await admin.get(policy({})))['status']).toEqual({
     observedGeneration: 1,
@@ -95,7 +96,7 @@ it('finds no fault with fields whose names are words of the language, nor with v
   });
 });
 
-it('looks at the options of a request', async () => {
+it('exposes request.options to expressions', async () => {
   const admin = cluster.client();
   const resourceRules = [
     {
@@ -137,7 +138,7 @@ describe('a mutating policy', () => {
     },
   });
 
-  it('makes patches and configurations in its mutations alone', async () => {
+  it('can construct JSONPatch values only in mutations, which must have the right type', async () => {
     const admin = cluster.client();
     const patch = `[JSONPatch{op: 'remove', path: '/a'}]`;
     const variables = [{ name: 'v', expression: patch }];
@@ -149,7 +150,7 @@ describe('a mutating policy', () => {
     );
   });
 
-  it('does not take away what it has not seen: lists that are one value', async () => {
+  it('cannot modify an atomic list with ApplyConfiguration', async () => {
     const admin = cluster.client();
     const tolerating = `Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'a'}]}}`;
     await admin.create(mutating('ApplyConfiguration', tolerating));

@@ -1,11 +1,11 @@
-// Who is asked twice about one write, and what a new object is like when it may still be changed.
+// Tests `reinvocationPolicy`, and the state of a new object during mutating admission.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
 
 let hook: WebhookServer;
 let cluster: Cluster;
-/** In which order webhooks were asked. */
+/** Webhook names in call order. */
 let asked: string[];
 beforeAll(async () => {
   hook = await startWebhook(() => ({ allowed: true }));
@@ -43,7 +43,7 @@ const webhooks = (kind: 'Mutating' | 'Validating', ...hooks: readonly object[]) 
   })),
 });
 
-/** Adds `value` at `path`; each webhook has its own answer. */
+/** Makes the webhook at each index respond with a patch that adds `value` at `path`. */
 function answerWith(
   ...answers: readonly (readonly [path: string, value: string | object] | undefined)[]
 ) {
@@ -64,7 +64,7 @@ const configMap = (metadata: object = { name: 'a' }) => ({
   data: { a: 'b' },
 });
 
-it('shows a mutating webhook a new object without its generated name, uid and time', async () => {
+it('sends a mutating webhook a new object without generated name, UID or creationTimestamp', async () => {
   const admin = cluster.client();
   answerWith(['/metadata/generateName', 'new-']);
   await admin.create(webhooks('Mutating', {}));
@@ -81,7 +81,7 @@ it('shows a mutating webhook a new object without its generated name, uid and ti
   expect(after).toMatchObject({ name, object: { metadata: { name, uid, creationTimestamp } } });
 });
 
-it('asks a webhook again that wants it, when something has changed after it', async () => {
+it('reinvokes an IfNeeded webhook if the object changed after its call', async () => {
   const admin = cluster.client();
   const again = { reinvocationPolicy: 'IfNeeded' };
   answerWith(undefined, undefined, ['/data/x', 'y'], undefined);
@@ -90,7 +90,7 @@ it('asks a webhook again that wants it, when something has changed after it', as
   expect(asked).toEqual(['hook0', 'hook1', 'hook2', 'hook3', 'hook0']);
 });
 
-it('asks nobody twice when nothing was changed', async () => {
+it('reinvokes no webhook if the object did not change', async () => {
   const admin = cluster.client();
   answerWith(['/data/a', 'b'], undefined);
   const again = { reinvocationPolicy: 'IfNeeded' };
@@ -99,7 +99,7 @@ it('asks nobody twice when nothing was changed', async () => {
   expect(asked).toEqual(['hook0', 'hook1']);
 });
 
-it('asks nobody in the second run who was not meant in the first', async () => {
+it('does not call a webhook or policy in the second pass that did not match in the first', async () => {
   const admin = cluster.client();
   const again = { reinvocationPolicy: 'IfNeeded' };
   const objectSelector = { matchLabels: { is: 'late' } };
@@ -116,7 +116,7 @@ it('asks nobody in the second run who was not meant in the first', async () => {
   expect(asked).toEqual(['hook1']);
 });
 
-it('asks a webhook again when a plugin of the server itself had more to add', async () => {
+it('reinvokes a webhook if a built-in plugin changes the object in the second pass', async () => {
   const admin = cluster.client();
   const ofPods = { ...rule, resources: ['pods'] };
   const again = { rules: [ofPods], reinvocationPolicy: 'IfNeeded' };
@@ -159,7 +159,7 @@ const binding = (policyName: string) => ({
   spec: { policyName },
 });
 
-it('asks a policy again after a webhook has changed the object, and then the webhook', async () => {
+it('reinvokes a policy after a webhook mutation, and then the webhook', async () => {
   const admin = cluster.client();
   answerWith(['/data/x', 'y']);
   await admin.create(webhooks('Mutating', { reinvocationPolicy: 'IfNeeded' }));
@@ -175,7 +175,7 @@ it('asks a policy again after a webhook has changed the object, and then the web
   expect(asked).toEqual(['hook0', 'hook0']);
 });
 
-it('lets conditions of a policy see what those before it have changed', async () => {
+it('evaluates the match conditions of a policy after earlier mutations', async () => {
   const admin = cluster.client();
   const matchConditions = [{ name: 'a', expression: `'first' in object.data` }];
   const second = policy('second', 'Never');
@@ -186,7 +186,7 @@ it('lets conditions of a policy see what those before it have changed', async ()
   expect(made).toMatchObject({ data: { first: '1', second: '2' } });
 });
 
-it('lets conditions of a policy see its parameters, where it has any', async () => {
+it('exposes params to match conditions only if the policy has a paramKind', async () => {
   const admin = cluster.client();
   const matchConditions = [{ name: 'a', expression: `params.data.a == 'b'` }];
   const made = policy('p', 'Never');

@@ -1,4 +1,5 @@
-// Quotas let pass what they say and nothing more, however many come at once, and give back what is no longer used.
+// Checks that ResourceQuotas are enforced exactly under concurrent writes and that usage is
+// released.
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -33,24 +34,25 @@ const claim = (name: string, storage: string, storageClassName = '') => ({
 
 type Amounts = Record<string, string>;
 const usedOf = (object: KubeObject): Amounts | undefined =>
-  (object['status'] as { used?: Amounts } | undefined)?.used; // as: a ResourceQuota's
+  // Safe because the object is a ResourceQuota.
+  (object['status'] as { used?: Amounts } | undefined)?.used;
 
-/** Writers without a pause leave the controller little of a busy machine. */
+/** The timeout is long because continuous writers slow the controller down on a busy machine. */
 const patienceMs = 25_000;
 
-/** Resolves when what is there was counted. */
+/** Creates the quota and waits until its initial usage is calculated. */
 async function limit(hard: Amounts, spec: object = {}): Promise<void> {
   await cluster.client().create({ ...quota, spec: { hard, ...spec } });
   await cluster.until<KubeObject>(quota, (object) => usedOf(object) !== undefined, patienceMs);
 }
 
-/** Now: nothing is waited for. */
+/** Reads the current usage without waiting for the controller. */
 const used = async (): Promise<Amounts | undefined> => usedOf(await cluster.client().get(quota));
 
 const refusal = (message: string) => expect.objectContaining({ code: 403, message });
 
 describe('a quota', () => {
-  it('of 10 pods lets exactly 10 of 64 pass that come at once', async () => {
+  it('of 10 Pods admits exactly 10 of 64 concurrent creates', async () => {
     await limit({ pods: '10' });
     const client = cluster.client();
     const names = Array.from({ length: 64 }, (_, index) => `p${index}`);
@@ -68,7 +70,7 @@ describe('a quota', () => {
     expect((await client.list({ ...pod(''), namespace: 'default' })).items).toHaveLength(10);
   });
 
-  it('counts what is there, also while more comes and goes', async () => {
+  it('calculates correct usage during concurrent creates and deletes', async () => {
     const client = cluster.client();
     for (const name of ['a', 'b', 'c']) await client.create(pod(name));
     const coming = Array.from({ length: 20 }, async (_, index) => {
@@ -79,10 +81,10 @@ describe('a quota', () => {
     expect(await used()).toEqual({ pods: '13', 'count/pods': '13' });
   });
 
-  it.each([1, 12])('comes and is lowered while %d write without a pause', async (writers) => {
+  it.each([1, 12])('can be created and lowered under %d continuous writers', async (writers) => {
     const client = cluster.client();
     const secret = (name: string) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name } });
-    // A count takes longer than a write.
+    // With this many Secrets, calculating the usage takes longer than a write.
     await Promise.all(Array.from({ length: 300 }, (_, at) => client.create(secret(`old-${at}`))));
     const end = new AbortController();
     const busy = Array.from({ length: writers }, async (_, at) => {
@@ -105,7 +107,7 @@ describe('a quota', () => {
     expect(await used()).toEqual({ secrets: '300' });
   });
 
-  it('counts anew when its limits change', async () => {
+  it('recalculates usage when its limits change', async () => {
     const client = cluster.client();
     await client.create(pod('a', { containers: [container({ cpu: '500m' })] }));
     await limit({ pods: '5' });
@@ -120,9 +122,9 @@ describe('a quota', () => {
     );
   });
 
-  it('gives back at once what has ended, was deleted or went with its owner', async () => {
+  it('releases usage immediately when an object terminates, is deleted or is garbage-collected', async () => {
     await limit({ pods: '5', 'count/pods': '5', configmaps: '5' });
-    // The namespace has one of its own, and may get it a moment later.
+    // Every namespace gets this ConfigMap, possibly after a short delay.
     await cluster.until({ apiVersion: 'v1', kind: 'ConfigMap', name: 'kube-root-ca.crt' });
     const client = cluster.client();
     const [a, b] = await Promise.all(['a', 'b'].map((name) => client.create(pod(name))));
@@ -147,7 +149,7 @@ describe('a quota', () => {
     expect(await used()).toMatchObject({ configmaps: '1' });
   });
 
-  it('refuses an update that asks for more than is left', async () => {
+  it('rejects an update that would exceed it', async () => {
     await limit({ 'services.nodeports': '1', 'requests.storage': '3Gi' });
     const client = cluster.client();
     await client.create(service('a', 'NodePort'));
@@ -163,7 +165,7 @@ describe('a quota', () => {
     expect(await used()).toMatchObject({ 'services.nodeports': '1' });
   });
 
-  it('has no say in a dry run but its own no', async () => {
+  it('is enforced but not charged by a dry run', async () => {
     await limit({ pods: '1' });
     const client = cluster.client();
     await client.create(pod('a'), { dryRun: true });
@@ -172,7 +174,7 @@ describe('a quota', () => {
     await expect(client.create(pod('b'), { dryRun: true })).rejects.toMatchObject({ code: 403 });
   });
 
-  it('is mended when somebody has written what is not so', async () => {
+  it('is corrected after a client writes an incorrect status', async () => {
     await limit({ pods: '3' });
     const wrong = (object: KubeObject): void => {
       object['status'] = { hard: { pods: '3' }, used: { pods: '3' } };
@@ -181,7 +183,7 @@ describe('a quota', () => {
     await cluster.until<KubeObject>(quota, (object) => usedOf(object)?.['pods'] === '0');
   });
 
-  it('goes, and comes back no more with what it has counted', async () => {
+  it('is not recreated when an object that it counted is deleted', async () => {
     await limit({ resourcequotas: '1', pods: '1' });
     const client = cluster.client();
     expect(await used()).toEqual({ resourcequotas: '1', pods: '0' });
@@ -192,7 +194,10 @@ describe('a quota', () => {
   });
 });
 
-/** [limits, scopes, objects in turn, each with the end of its refusal or nothing] */
+/**
+ * Hard limits, additional spec fields, and the objects to create in order, each with the expected
+ * error suffix if it is rejected.
+ */
 type Case = [Amounts, JsonObject, [object, string?][]];
 const cases: readonly Case[] = [
   [
@@ -253,7 +258,7 @@ const cases: readonly Case[] = [
   ],
 ];
 
-it.each(cases)('a quota of %j with %j', async (hard, spec, objects) => {
+it.each(cases)('enforces the limits %j with spec %j', async (hard, spec, objects) => {
   await limit(hard, spec);
   for (const [object, refused] of objects) {
     const made = cluster.client().create(object);

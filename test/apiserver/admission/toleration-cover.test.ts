@@ -1,5 +1,6 @@
-// When one toleration covers another, as a real kube-apiserver with PodTolerationRestriction says: the wide one was the whitelist of a
-// namespace, the others asked for by Pods.
+// Tests when one toleration is a superset of another. The expectations were recorded from
+// kube-apiserver with PodTolerationRestriction, using the wider toleration as the namespace
+// whitelist and the others on Pods.
 import { expect, it } from '@jest/globals';
 import {
   covers,
@@ -8,7 +9,10 @@ import {
 } from '../../../apiserver/admission/plugins/optional/toleration-superset.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 
-/** `key`, then `=value` (Equal) or `~value` (no operator), the effect, the seconds. */
+/**
+ * Parses the shorthand: the key, then `=value` (Equal) or `~value` (no operator), the effect and
+ * the seconds.
+ */
 function toleration(short: string): JsonObject {
   const { key, sign, value, effect, seconds } =
     /^(?<key>\w*)(?<sign>[=~]?)(?<value>\w*)(?<effect>:\w+)?(?: (?<seconds>\d+)s)?$/.exec(short)
@@ -81,7 +85,7 @@ const covered: Readonly<Record<string, readonly string[]>> = {
   d: ['d'],
 };
 
-it.each(Object.entries(covered))('"%s" covers %j, and no other', (wide, expected) => {
+it.each(Object.entries(covered))('"%s" covers exactly %j', (wide, expected) => {
   const read = reachReader();
   const found = Object.keys(covered).filter((narrow) =>
     covers(read(toleration(wide)), read(toleration(narrow))),
@@ -102,7 +106,7 @@ it.each([
     ['a=b', 'a~b', 'b', 'a=b'],
     ['a~b', 'b'],
   ],
-])('of %j these are needed: %j', (all, needed) => {
+])('reduces %j to %j', (all, needed) => {
   const left = withoutCovered(all.map(toleration).map(reachReader()));
   expect(left.map((each) => each.toleration)).toEqual(needed.map(toleration));
 });

@@ -1,4 +1,4 @@
-// Which answers of webhooks are none to what was asked, and what is said of them.
+// Tests the validation of AdmissionReview responses.
 import { describe, expect, it } from '@jest/globals';
 import { readVerdict, reviewOf } from '../../../apiserver/admission/webhooks/admission-review.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -14,20 +14,16 @@ const mutating = { ...validating, isMutating: true };
 const expected = 'expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got';
 const patch = 'W10=';
 
-describe('an answer is none', () => {
+describe('an AdmissionReview response is invalid', () => {
   it.each<[string, JsonObject, string]>([
     ['without a response', { kind: 'AdmissionReview' }, 'webhook response was absent'],
-    ['to another request', review({ uid: 'b' }), 'expected response.uid="a", got "b"'],
+    ['with the UID of another request', review({ uid: 'b' }), 'expected response.uid="a", got "b"'],
     [
-      'that does not say what it is',
+      'without apiVersion and kind',
       review({}, { apiVersion: undefined, kind: undefined }),
       `${expected} /, Kind=`,
     ],
-    [
-      'that does not say its kind',
-      review({}, { kind: undefined }),
-      `${expected} admission.k8s.io/v1, Kind=`,
-    ],
+    ['without kind', review({}, { kind: undefined }), `${expected} admission.k8s.io/v1, Kind=`],
   ])('%s', (_what, answer, message) => {
     expect(() => readVerdict(answer, validating)).toThrow(message);
     expect(() => readVerdict(answer, mutating)).toThrow(message);
@@ -37,7 +33,7 @@ describe('an answer is none', () => {
     [{ patch }, 'validating webhook may not return response.patch'],
     [{ patchType: 'JSONPatch' }, 'validating webhook may not return response.patchType'],
     [{ patchType: '' }, 'validating webhook may not return response.patchType'],
-  ])('from a validating webhook that says %j', (response, message) => {
+  ])('from a validating webhook with %j', (response, message) => {
     expect(() => readVerdict(review(response), validating)).toThrow(message);
   });
 
@@ -47,17 +43,17 @@ describe('an answer is none', () => {
     [{ patchType: '' }, 'webhook returned response.patchType but not response.patch'],
     [{ patch, patchType: '' }, 'webhook returned invalid response.patchType of ""'],
     [{ patch, patchType: 'Merge' }, 'unsupported patch type "Merge"'],
-  ])('from a mutating webhook that says %j', (response, message) => {
+  ])('from a mutating webhook with %j', (response, message) => {
     expect(() => readVerdict(review(response), mutating)).toThrow(message);
   });
 });
 
-it('a refusal counts, with whatever patch', () => {
+it('honors a denial even if its patch is invalid', () => {
   const refusal = review({ allowed: false, patch, patchType: 'Merge' });
   expect(readVerdict(refusal, mutating).isAllowed).toBe(false);
 });
 
-it('an answer is a review of the version that was asked', () => {
+it('requires the response to use the AdmissionReview version of the request', () => {
   const [newer, older] = ['admission.k8s.io/v1', 'admission.k8s.io/v1beta1'];
   const problemOf =
     (apiVersion: string, kind: string, version: string): (() => unknown) =>
@@ -74,7 +70,7 @@ it('an answer is a review of the version that was asked', () => {
   expect(problemOf('', '', 'v1beta1')).not.toThrow();
 });
 
-it('an answer of v1beta1 needs no more than a response', () => {
+it('requires only the response field in v1beta1', () => {
   const old = { ...mutating, version: 'v1beta1' };
   expect(readVerdict({ response: { allowed: true, patch } }, old)).toEqual({
     isAllowed: true,
@@ -86,7 +82,7 @@ it('an answer of v1beta1 needs no more than a response', () => {
   expect(() => readVerdict({}, old)).toThrow('webhook response was absent');
 });
 
-it('a validating webhook changes nothing', () => {
+it('ignores a patch from a v1beta1 validating webhook', () => {
   const old = { ...validating, version: 'v1beta1' };
   expect(readVerdict(review({ patch }), old).patch).toBe('');
 });

@@ -1,4 +1,4 @@
-// What webhooks are shown where a request is about a part of an object or about a connection, and what they may make of it.
+// Tests admission webhooks on subresource and CONNECT requests, and the limits on their mutations.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { ApiClient } from '../../support/api-client.js';
@@ -54,7 +54,7 @@ const pod = {
   spec: { containers: [{ name: 'a', image: 'a' }] },
 };
 
-it('shows a Scale as one, and takes the replicas that the webhook wants', async () => {
+it('sends a Scale for /scale and applies the mutated replicas', async () => {
   const admin = cluster.client();
   const labels = { a: 'b' };
   await admin.create({
@@ -76,7 +76,7 @@ it('shows a Scale as one, and takes the replicas that the webhook wants', async 
   });
 });
 
-it('shows a binding and an eviction, and not what they do to the pod', async () => {
+it('sends the Binding or Eviction, but not the resulting Pod write', async () => {
   const admin = cluster.client();
   await admin.create(pod);
   await admin.create(configuration('*/*'));
@@ -95,7 +95,7 @@ it('shows a binding and an eviction, and not what they do to the pod', async () 
   ]);
 });
 
-it('knows a binding sent to /bindings by that name', async () => {
+it('matches a POST to /bindings as the resource bindings', async () => {
   await cluster.client().create(pod);
   await cluster.client().create(configuration('bindings'));
   hook.answer = () => ({ allowed: false });
@@ -110,7 +110,7 @@ it('knows a binding sent to /bindings by that name', async () => {
   expect(hook.reviews).toHaveLength(1);
 });
 
-it('judges who writes a status of a namespace by the labels that it has', async () => {
+it('matches a namespace status update against the stored labels', async () => {
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'n' } };
   const admin = cluster.client();
   await admin.create({ ...namespace, metadata: { name: 'n', labels: { watched: 'yes' } } });
@@ -125,7 +125,7 @@ it('judges who writes a status of a namespace by the labels that it has', async 
   await expect(admin.subresource(namespace, 'status').patch(change)).rejects.toThrow('denied');
 });
 
-it('is not asked about a connection when it wants labels', async () => {
+it('skips a webhook with an objectSelector for CONNECT', async () => {
   const { webhooks, ...others } = configuration('pods/exec', '', 'Validating');
   const matchExpressions = [{ key: 'ignored', operator: 'DoesNotExist' }];
   const objectSelector = { matchExpressions };
@@ -136,7 +136,7 @@ it('is not asked about a connection when it wants labels', async () => {
   expect(hook.reviews).toEqual([]);
 });
 
-it('may forbid kubectl exec', async () => {
+it('lets a webhook deny kubectl exec', async () => {
   await cluster.client().create(configuration('pods/exec', '', 'Validating'));
   hook.answer = () => ({ allowed: false, status: { message: 'no shells' } });
   const answer = await api.post(
@@ -152,7 +152,7 @@ it('may forbid kubectl exec', async () => {
   });
 });
 
-it('may give a new object another name, but no other namespace', async () => {
+it('lets a webhook change the name of a new object, but not its namespace', async () => {
   const admin = cluster.client();
   await admin.create(configuration('configmaps'));
   hook.answer = () => patch({ op: 'replace', path: '/metadata/name', value: 'b' });
@@ -166,7 +166,7 @@ it('may give a new object another name, but no other namespace', async () => {
   });
 });
 
-it("changes no status at the main endpoint, nothing else at /status, and not what is the server's", async () => {
+it('discards mutations of system metadata and of fields outside the requested subresource', async () => {
   const admin = cluster.client();
   await admin.create(configuration('*/*'));
   const deletionTimestamp = '2020-01-01T00:00:00Z';
@@ -190,7 +190,7 @@ it("changes no status at the main endpoint, nothing else at /status, and not wha
   });
 });
 
-it('is told why its patch does not fit', async () => {
+it('reports why a patch cannot be applied', async () => {
   const admin = cluster.client();
   await admin.create(configMap);
   await admin.create(configuration('configmaps'));

@@ -1,4 +1,4 @@
-// Webhooks are asked, and followed: a real server beside a real cluster.
+// Tests admission webhooks end to end, with a real webhook server and a cluster.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
@@ -50,7 +50,7 @@ const patch = (...operations: readonly object[]) => ({
   patch: Buffer.from(JSON.stringify(operations)).toString('base64'),
 });
 
-it('shows a validating webhook the request, and refuses what it refuses', async () => {
+it('sends the request to a validating webhook and returns its denial', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Validating'));
   await admin.create(configMap('fine', { a: 'b' }));
@@ -84,7 +84,7 @@ it('shows a validating webhook the request, and refuses what it refuses', async 
   });
 });
 
-it('asks nobody whether what is not meant may be deleted', async () => {
+it('does not call a webhook if a delete precondition fails', async () => {
   const admin = cluster.client();
   await admin.create(configMap('fine'));
   await admin.create(configuration('Validating'));
@@ -93,7 +93,7 @@ it('asks nobody whether what is not meant may be deleted', async () => {
   expect(hook.reviews).toEqual([]);
 });
 
-it('one who writes much does not keep the webhook from others', async () => {
+it('queues webhook calls fairly between users', async () => {
   const admin = cluster.client();
   await admin.create({
     apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -111,7 +111,7 @@ it('one who writes much does not keep the webhook from others', async () => {
   expect(names.indexOf('b')).toBeLessThan(100);
 });
 
-it('makes of an object what a mutating webhook patches, with defaults, before the validating ones see it', async () => {
+it('applies a mutating patch and defaults before calling validating webhooks', async () => {
   const admin = cluster.client();
   const pods = { rules: [{ ...rule, resources: ['pods'] }] };
   await admin.create(configuration('Mutating', pods));
@@ -146,7 +146,7 @@ it('applies a patch that is an array of bytes, as kube-rs sends it', async () =>
   await expect(admin.create(configMap('b'))).rejects.toThrow('cannot unmarshal number 256');
 });
 
-it('is not passed over by who leaves before it has answered, whatever its failurePolicy', async () => {
+it('does not bypass the webhook when the client disconnects, even with failurePolicy Ignore', async () => {
   const admin = cluster.client();
   for (const kind of ['Mutating', 'Validating'] as const) {
     const configured = await admin.create(configuration(kind, { failurePolicy: 'Ignore' }));
@@ -162,7 +162,7 @@ it('is not passed over by who leaves before it has answered, whatever its failur
   await expect(admin.get(configMap('left'))).rejects.toMatchObject({ code: 404 });
 });
 
-it('reaches a webhook behind a Service where the server is told to, without an authority too', async () => {
+it('calls a Service webhook at the configured URL override, even without a caBundle', async () => {
   const admin = cluster.client();
   const service = { namespace: 'default', name: 'hook', path: '/behind' };
   await admin.create(configuration('Validating', { clientConfig: { service } }));
@@ -182,7 +182,7 @@ it('reaches a webhook behind a Service where the server is told to, without an a
   );
 });
 
-it('looks for the endpoints of a Service, also for those that somebody wrote as Endpoints', async () => {
+it('resolves a Service through manually created Endpoints', async () => {
   const admin = cluster.client();
   const named = { name: 'written' };
   const ports = [{ port: 443, targetPort: 9443 }];
@@ -191,7 +191,7 @@ it('looks for the endpoints of a Service, also for those that somebody wrote as 
   await admin.create(configuration('Validating', { clientConfig, timeoutSeconds: 1 }));
   const none = 'no endpoints available for service "written"';
   await expect(admin.create(configMap('a'))).rejects.toThrow(none);
-  // An address for documentation: nobody answers there.
+  // This address is reserved for documentation (RFC 5737), so the call fails.
   const subsets = [{ addresses: [{ ip: '192.0.2.99' }], ports: [{ port: 9443 }] }];
   await admin.create({ apiVersion: 'v1', kind: 'Endpoints', metadata: named, subsets });
   await expect(admin.create(configMap('a'))).rejects.toMatchObject({
@@ -200,15 +200,15 @@ it('looks for the endpoints of a Service, also for those that somebody wrote as 
   });
 });
 
-describe('a webhook is not asked', () => {
+describe('a webhook is not called', () => {
   it.each<[string, object]>([
-    ['about other objects', { objectSelector: { matchLabels: { a: 'b' } } }],
-    ['about other namespaces', { namespaceSelector: { matchLabels: { a: 'b' } } }],
+    ['if objectSelector does not match', { objectSelector: { matchLabels: { a: 'b' } } }],
+    ['if namespaceSelector does not match', { namespaceSelector: { matchLabels: { a: 'b' } } }],
     [
       'when a condition is false',
       { matchConditions: [{ name: 'a', expression: `object.metadata.name != 'a'` }] },
     ],
-    ['about other operations', { rules: [{ ...rule, operations: ['DELETE'] }] }],
+    ['for other operations', { rules: [{ ...rule, operations: ['DELETE'] }] }],
   ])('%s', async (_what, more) => {
     const admin = cluster.client();
     await admin.create(configuration('Validating', more));
@@ -217,16 +217,16 @@ describe('a webhook is not asked', () => {
   });
 });
 
-describe('a webhook that does not answer', () => {
+describe('a webhook that does not respond', () => {
   it.each<[string, () => object | string | undefined, string]>([
     ['in time', () => undefined, 'context deadline exceeded'],
     ['with a review', () => '{}', 'received invalid webhook response: webhook response was absent'],
     [
-      'with yes or no',
+      'with a boolean allowed field',
       () => ({ allowed: 'true' }),
       'failed to call webhook: json: cannot unmarshal string into Go struct field AdmissionResponse.response.allowed of type bool',
     ],
-    ['about this request', () => ({ uid: 'other' }), 'expected response.uid='],
+    ['with the request UID', () => ({ uid: 'other' }), 'expected response.uid='],
     [
       'without a patch',
       () => patch({ op: 'remove', path: '/data' }),
@@ -237,7 +237,7 @@ describe('a webhook that does not answer', () => {
       () => '<html>',
       "couldn't get version/kind; json parse error: json: cannot unmarshal string into Go value",
     ],
-  ])('%s refuses the write, or nothing', async (_what, answer, message) => {
+  ])('%s fails the write unless failurePolicy is Ignore', async (_what, answer, message) => {
     const admin = cluster.client();
     hook.answer = answer;
     await admin.create(configuration('Validating', { timeoutSeconds: 1 }));
@@ -252,7 +252,7 @@ describe('a webhook that does not answer', () => {
   });
 });
 
-it('takes what a refusal tells of its reasons, whatever is missing or of another kind', async () => {
+it('passes on the details of a denial, tolerating missing fields but not wrong types', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Validating'));
   const details = { causes: [{ field: 'data.a' }, null], retryAfterSeconds: 5, more: [1] };
@@ -267,7 +267,7 @@ it('takes what a refusal tells of its reasons, whatever is missing or of another
   );
 });
 
-it('may forget the namespace, and break managedFields: the write goes on as if it had not', async () => {
+it('restores the namespace and managedFields if a webhook removes or corrupts them', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Mutating'));
   hook.answer = () =>
@@ -281,7 +281,7 @@ it('may forget the namespace, and break managedFields: the write goes on as if i
   expect(warnings).toEqual([expect.stringContaining('managedFields was in an invalid state')]);
 });
 
-it('leaves nothing in managedFields that is no field', async () => {
+it('drops invalid fieldsV1 keys that a webhook adds to managedFields', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Mutating'));
   const entry = { manager: 'x', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1' };
@@ -291,7 +291,7 @@ it('leaves nothing in managedFields that is no field', async () => {
   expect(metadata.managedFields).toEqual([{ ...entry, fieldsV1: { 'f:data': {} } }]);
 });
 
-it('does not change an object with a patch that is none', async () => {
+it('fails the write if the patch is not a JSON Patch', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Mutating'));
   const given = Buffer.from('{}').toString('base64');
@@ -301,7 +301,7 @@ it('does not change an object with a patch that is none', async () => {
   );
 });
 
-it('may say some thousand words of a write, and is not passed over for saying more', async () => {
+it('accepts thousands of warnings and fails closed on an oversized response', async () => {
   const admin = cluster.client();
   await admin.create(configuration('Validating', { failurePolicy: 'Ignore' }));
   const warns = (count: number) => () => ({ allowed: true, warnings: Array(count).fill('a') });
@@ -311,7 +311,7 @@ it('may say some thousand words of a write, and is not passed over for saying mo
   await expect(admin.create(configMap('b'))).rejects.toThrow('values or more');
 });
 
-it('is never asked about itself, and not in a dry run if it has side effects', async () => {
+it('exempts webhook configurations from webhooks and sends dry runs to NoneOnDryRun webhooks', async () => {
   const admin = cluster.client();
   hook.answer = () => ({ allowed: false });
   const everything = {

@@ -1,4 +1,4 @@
-// Tokens of service accounts: who gets one, whom they let in, and when they are good no more.
+// Tests issuing, authenticating and invalidating ServiceAccount tokens.
 import { createHmac, createPublicKey, createVerify } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import type { IncomingHttpHeaders } from 'node:http';
@@ -47,7 +47,8 @@ async function answer(
       response.once('end', () => {
         const text = Buffer.concat(chunks).toString();
         const { statusCode: code, headers: answered } = response;
-        const body = JSON.parse(text) as Record<string, unknown>; // as: objects of the API
+        // Safe because these endpoints return JSON objects.
+        const body = JSON.parse(text) as Record<string, unknown>;
         resolve({ code, headers: answered, body });
       });
     });
@@ -55,7 +56,7 @@ async function answer(
   });
 }
 
-/** 403: the token lets in, and its account has no rights. */
+/** Returns 403 if the token authenticates, because its ServiceAccount has no permissions. */
 const codeWith = async (cluster: Cluster, token: string): Promise<number | undefined> =>
   (await answer(cluster, '/api/v1/namespaces', token)).code;
 
@@ -68,7 +69,7 @@ const partsOf = (token: string) => {
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
 describe('a service account token', () => {
-  it('says what kube-apiserver would say, and lets its account in', async () => {
+  it('has the same claims as in kube-apiserver and authenticates its ServiceAccount', async () => {
     const cluster = await start();
     const { uid } = (await cluster.client().create(robot)).metadata;
     const { spec, status } = await ask(cluster);
@@ -89,7 +90,7 @@ describe('a service account token', () => {
     ]);
   });
 
-  it('can be checked by others, with the keys that the server shows', async () => {
+  it('can be verified with the published JWKS', async () => {
     const cluster = await start();
     await cluster.client().create(robot);
     const { token } = (await ask(cluster)).status;
@@ -113,11 +114,11 @@ describe('a service account token', () => {
       .update(signed)
       .verify(publicKey, signature, 'base64url');
     expect(isSigned).toBe(true);
-    // As upstream: whoever has no credentials is not told.
+    // As in kube-apiserver, anonymous clients cannot read the JWKS.
     expect((await answer(cluster, '/openid/v1/jwks')).code).toBe(403);
   });
 
-  it('lets nobody in who has made it himself', async () => {
+  it('is rejected if forged or modified', async () => {
     const cluster = await start();
     await cluster.client().create(robot);
     const { token } = (await ask(cluster)).status;
@@ -145,7 +146,7 @@ describe('a service account token', () => {
     expect(await codeWith(cluster, token)).toBe(403);
   });
 
-  it('ends with its time, and is for those whom it names', async () => {
+  it('expires and is valid only for its audiences', async () => {
     let laterMs = 0;
     const clock = {
       ...systemClock,
@@ -161,7 +162,7 @@ describe('a service account token', () => {
       const kind = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview' };
       const asked = { ...kind, spec: { token: of, ...(audiences && { audiences }) } };
       const answered: object = await cluster.client().create(asked);
-      return (answered as KubeObject)['status']; // as: an object of the API
+      return (answered as KubeObject)['status']; // Safe because the response is an API object.
     };
     expect(await review(other, ['vault', 'bank'])).toMatchObject({
       authenticated: true,
@@ -179,7 +180,7 @@ describe('a service account token', () => {
     });
   });
 
-  it('ends with its account, though another one gets the name', async () => {
+  it('is invalidated when its ServiceAccount is deleted, even if the name is reused', async () => {
     const cluster = await start();
     const admin = cluster.client();
     await admin.create(robot);
@@ -195,7 +196,7 @@ describe('a service account token', () => {
     ['Secret', { ...configMap('bound'), kind: 'Secret' }],
     ['Node', { ...configMap('bound'), kind: 'Node' }],
     ['Pod', pod('bound')],
-  ])('ends with the %s that it is bound to', async (kind, object) => {
+  ])('is invalidated when the bound %s is deleted', async (kind, object) => {
     const cluster = await start();
     const admin = cluster.client();
     await admin.create(robot);
@@ -211,7 +212,7 @@ describe('a service account token', () => {
     expect(await codeWith(cluster, token)).toBe(401);
   });
 
-  it('lies in a Secret that asks for one, without an end, and ends with the Secret or the account', async () => {
+  it('in a legacy Secret is valid until the Secret or the ServiceAccount is deleted', async () => {
     const cluster = await start();
     const admin = cluster.client();
     await admin.create(robot);
@@ -247,7 +248,7 @@ describe('a service account token', () => {
     while (await isThere()) await new Promise((resolve) => setImmediate(resolve));
   });
 
-  it('of a Secret leaves a trace of its use, and can be switched off', async () => {
+  it('in a legacy Secret has its use tracked and can be invalidated by label', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'frontdesk-tokens-'));
     const auditLogPath = join(folder, 'audit.log');
     const cluster = await start({ auditLogPath });
@@ -282,7 +283,8 @@ describe('a service account token', () => {
     expect(await codeWith(cluster, token)).toBe(401);
     await cluster.stop();
     const lines = (await readFile(auditLogPath, 'utf8')).trimEnd().split('\n');
-    const events = lines.map((line) => JSON.parse(line) as Record<string, unknown>); // as: one a line
+    // Safe because each line is one audit event.
+    const events = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(events.find(({ requestURI }) => requestURI === '/api')).toMatchObject({
       annotations: {
         'authentication.k8s.io/legacy-token': 'system:serviceaccount:default:robot',
@@ -292,7 +294,7 @@ describe('a service account token', () => {
     await rm(folder, { recursive: true });
   });
 
-  it('is refused to who asks for too little time, for another account’s Pod, or for nobody', async () => {
+  it('is not issued for a short expiration, an invalid binding or a missing ServiceAccount', async () => {
     const cluster = await start();
     const admin = cluster.client();
     await expect(ask(cluster)).rejects.toMatchObject({ code: 404 });
@@ -317,7 +319,7 @@ describe('a service account token', () => {
     });
   });
 
-  it('is made for the account that was meant, not for a later one of its name', async () => {
+  it('is not issued if the requested UID differs from that of the ServiceAccount', async () => {
     const cluster = await start();
     const admin = cluster.client();
     const { metadata } = await admin.create(robot);

@@ -1,4 +1,4 @@
-// Claims that ask for devices as an administrator.
+// Tests DRA admin access and the status validation of ResourceClaims.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../apiserver/testing/index.js';
 
@@ -21,7 +21,7 @@ const refusedAt = (field: string) => ({
   ),
 });
 
-it('are for namespaces whose label allows it', async () => {
+it('allows adminAccess only in a namespace with the admin-access label', async () => {
   const admin = cluster.client();
   const asking = claim(request('a'), request('b', { adminAccess: true }));
   const template = { ...asking, kind: 'ResourceClaimTemplate', spec: { spec: asking.spec } };
@@ -42,13 +42,13 @@ it('are for namespaces whose label allows it', async () => {
   await label('true');
   expect(await status.patch(given)).toBeDefined();
   expect(await admin.create(template)).toBeDefined();
-  // What was given stays.
+  // An existing allocation stays valid after the label is removed.
   await label(null);
   const used = { status: { reservedFor: [{ resource: 'pods', name: 'x', uid: '1' }] } };
   expect(await status.patch(used)).toBeDefined();
 });
 
-it('cannot be had by a change of a claim, or by saying that it was given', async () => {
+it('does not grant adminAccess through a spec update or a status sent to the main resource', async () => {
   const admin = cluster.client();
   const result = { request: 'a', driver: 'example.com', pool: 'p', device: 'd' };
   const allocation = { devices: { results: [{ ...result, adminAccess: true }] } };
@@ -66,7 +66,7 @@ it('cannot be had by a change of a claim, or by saying that it was given', async
   );
 });
 
-it('a claim keeps its devices as long as somebody uses them', async () => {
+it('keeps the allocation of a ResourceClaim while it is reserved', async () => {
   const admin = cluster.client();
   const status = admin.subresource(await admin.create(claim(request('a'))), 'status');
   const given = (device: string, name = 'a') => ({
@@ -87,7 +87,7 @@ it('a claim keeps its devices as long as somebody uses them', async () => {
   await status.patch({ status: { allocation: null, reservedFor: null } });
 });
 
-it('what a driver says of a device is forgotten when that is taken back', async () => {
+it('drops the status of a device when it is deallocated', async () => {
   const admin = cluster.client();
   const status = admin.subresource(await admin.create(claim(request('a'))), 'status');
   const device = (name: string) => ({ driver: 'x.y', pool: 'p', device: name });

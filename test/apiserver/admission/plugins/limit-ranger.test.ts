@@ -1,4 +1,4 @@
-// What LimitRanges fill in and refuse: the answers are those of a real kube-apiserver.
+// Tests LimitRanger defaulting and validation. The expected messages come from kube-apiserver.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../apiserver/testing/index.js';
 
@@ -28,7 +28,7 @@ const claim = (storage: string) => ({
   spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } },
 });
 
-it('fills in what a container does not say, and says so', async () => {
+it('sets default container resources and records them in an annotation', async () => {
   const client = cluster.client();
   const defaults = { default: { cpu: '500m', memory: '1Gi' }, defaultRequest: { cpu: '100m' } };
   await client.create(range({ type: 'Container', ...defaults }));
@@ -52,7 +52,7 @@ it('fills in what a container does not say, and says so', async () => {
   });
 });
 
-it('a Pod that speaks for itself asks for what its containers have been given', async () => {
+it('derives pod-level requests from the defaulted container resources', async () => {
   const client = cluster.client();
   await client.create(range({ type: 'Container', default: { memory: '1Gi' } }));
   const one = pod(container());
@@ -90,7 +90,7 @@ it.each<[object, object, string | undefined]>([
     claim('1Mi'),
     'minimum storage usage per PersistentVolumeClaim is 1Gi, but request is 1Mi',
   ],
-  // Claims have no limits to compare with.
+  // A PVC has no limits, so the ratio does not apply.
   [
     {
       type: 'PersistentVolumeClaim',
@@ -105,7 +105,7 @@ it.each<[object, object, string | undefined]>([
     pod(container({}, { memory: '1G' }), { ...container({}, { memory: '1Gi' }), name: 'other' }),
     'maximum memory usage per Pod is 1Gi, but limit is 2073741824',
   ],
-])('%j', async (limit, object, refused) => {
+])('enforces the limit %j', async (limit, object, refused) => {
   const client = cluster.client();
   await client.create(range(limit));
   const made = client.create(object);

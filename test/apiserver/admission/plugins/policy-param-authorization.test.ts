@@ -1,4 +1,4 @@
-// Policies may tell what is in their params: who writes one must be allowed to read them.
+// A policy can reveal the contents of its params, so its author must be authorized to read them.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../apiserver/testing/index.js';
 
@@ -9,7 +9,7 @@ const roles = { apiVersion: `${rbac}/v1`, kind: 'ClusterRole' };
 const bindings = { apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding' };
 const eve = { kind: 'User', apiGroup: rbac, name: 'eve' };
 
-/** Eve may do that, everywhere. */
+/** Grants the rules to the user `eve` in all namespaces. */
 async function allow(name: string, ...rules: object[]): Promise<void> {
   const admin = cluster.client();
   await admin.create({ ...roles, metadata: { name }, rules });
@@ -26,7 +26,7 @@ const refusedField = (field: string, why: string) => ({
 });
 
 it.each(['Validating', 'Mutating'])(
-  'who writes a %sAdmissionPolicy must be allowed to read its params',
+  'writing a %sAdmissionPolicy requires permission to read its params',
   async (sort) => {
     const admission = { apiVersion: 'admissionregistration.k8s.io/v1' };
     const rule = { apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'] };
@@ -74,7 +74,8 @@ it.each(['Validating', 'Mutating'])(
     await expect(client.create(named)).rejects.toMatchObject(refused('get'));
     const chosen = binding({ selector: { matchLabels: { a: 'b' } } });
     await expect(client.create(chosen)).rejects.toMatchObject(refused('list'));
-    // What is there already may be kept, and read rights for the one object are enough.
+    // An unchanged paramKind is not checked again. For a named param, permission to read that one
+    // object is sufficient.
     const labels = { metadata: { labels: { a: 'b' } } };
     expect(await client.patch(policy('Secret'), labels)).toBeDefined();
     await allow('one', {

@@ -1,4 +1,4 @@
-// Who may write to resourceclaims/status, and which part of it.
+// Tests the per-field authorization of writes to resourceclaims/status.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../apiserver/testing/index.js';
 import { ApiClient } from '../../../support/api-client.js';
@@ -19,7 +19,7 @@ const allocation = {
 };
 const devices = [{ ...device, data: { a: 1 } }];
 
-/** Beside the right to the status. */
+/** Grants the rules in addition to `patch` on resourceclaims/status. */
 const give = async (user: string, ...rules: object[]): Promise<void> => {
   const admin = cluster.client();
   const about = { apiVersion: `${rbac}/v1`, metadata: { name: user.replaceAll(':', '.') } };
@@ -39,7 +39,7 @@ const write = (user: string, status: object) =>
   cluster.client(user).subresource(claim, 'status').patch({ status });
 const refused = (why: string) => ({ code: 422, message: expect.stringContaining(why) });
 
-it('who gives devices needs the right to bind', async () => {
+it('changing status.allocation requires permission on resourceclaims/binding', async () => {
   await cluster.client().create(claim);
   await give('anna');
   await give('otto', { resources: ['resourceclaims/binding'], verbs: ['patch'] });
@@ -52,7 +52,7 @@ it('who gives devices needs the right to bind', async () => {
   await expect(write('otto', { devices })).rejects.toMatchObject(refused('status.devices'));
 });
 
-it('who tells of devices needs the right to their driver, at their node or everywhere', async () => {
+it('changing status.devices requires permission on the driver, for its node or any node', async () => {
   const admin = cluster.client();
   await admin.create(claim);
   await admin.subresource(claim, 'status').patch({ status: { allocation } });

@@ -1,4 +1,4 @@
-// Pods run as service accounts: which one, what of it their containers get, and who is refused.
+// Tests the ServiceAccount admission plugin: defaulting, token volumes and validation.
 import { beforeAll, afterAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type KubeObject } from '../../../../apiserver/index.js';
 import { turnsUntil } from '../../rest/turns.js';
@@ -44,7 +44,7 @@ async function create(spec: object = {}, metadata: object = {}): Promise<PodSpec
 }
 
 describe('a Pod', () => {
-  it('is the account `default`, whose token its containers find in a volume', async () => {
+  it('gets the default ServiceAccount and a projected token volume in every container', async () => {
     const spec = await create({ initContainers: [{ name: 'first', image: 'i' }] });
     expect(spec).toMatchObject({ serviceAccountName: 'default', serviceAccount: 'default' });
     const [volume] = spec.volumes ?? [];
@@ -74,7 +74,7 @@ describe('a Pod', () => {
       expect(volumeMounts).toEqual([mount]);
   });
 
-  it('gets a token when it says so, or else its account does, or nobody says anything', async () => {
+  it('follows its own automountServiceAccountToken, then that of its ServiceAccount', async () => {
     const mounted: string[] = [];
     for (const serviceAccountName of ['yes', 'no', 'unsaid']) {
       for (const automountServiceAccountToken of [true, false, undefined]) {
@@ -92,7 +92,7 @@ describe('a Pod', () => {
     ]);
   });
 
-  it('keeps what it has mounted there itself', async () => {
+  it('keeps its own mount at the token path', async () => {
     const own = { name: 'own', mountPath: folder };
     const containers = [{ name: 'c', image: 'i', volumeMounts: [own] }];
     const volumes = [{ name: 'own', emptyDir: {} }];
@@ -101,7 +101,7 @@ describe('a Pod', () => {
     expect(spec.containers[0]?.volumeMounts).toEqual([own]);
   });
 
-  it('takes over the imagePullSecrets of its account, unless it has its own', async () => {
+  it('inherits the imagePullSecrets of its ServiceAccount unless it has its own', async () => {
     const imagePullSecrets = [{ name: 'registry' }];
     await cluster.client().create({ ...account('puller'), imagePullSecrets });
     const serviceAccountName = 'puller';
@@ -111,7 +111,7 @@ describe('a Pod', () => {
     expect(spec.imagePullSecrets).toEqual(own);
   });
 
-  it('is refused as an account that does not exist, and as a kubelet’s own with one', async () => {
+  it('is rejected if its ServiceAccount is missing, or if it is a mirror Pod that names one', async () => {
     await expect(create({ serviceAccountName: 'nobody' }, { name: 'p' })).rejects.toMatchObject({
       code: 403,
       message:
@@ -124,7 +124,7 @@ describe('a Pod', () => {
     });
   });
 
-  it('gets its token in a volume that it has for that', async () => {
+  it('reuses an existing kube-api-access volume', async () => {
     const volumes = [{ name: 'kube-api-access-own', emptyDir: {} }];
     const mounted = {
       name: 'a',
@@ -137,7 +137,7 @@ describe('a Pod', () => {
     expect(spec.containers[1]?.volumeMounts).toEqual([mount]);
   });
 
-  it('uses the Secrets of its account alone, where this says so', async () => {
+  it('may use only the Secrets of its ServiceAccount under enforce-mountable-secrets', async () => {
     const annotations = { 'kubernetes.io/enforce-mountable-secrets': 'true' };
     const metadata = { name: 'strict', annotations };
     await cluster.client().create({ ...account('strict'), metadata, secrets: [{ name: 'own' }] });
@@ -168,7 +168,7 @@ describe('a Pod', () => {
     });
   });
 
-  it('may come right after its namespace', async () => {
+  it('can be created immediately after its namespace', async () => {
     const admin = cluster.client();
     await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fresh' } });
     expect(await create({}, { namespace: 'fresh' })).toMatchObject({
@@ -176,7 +176,7 @@ describe('a Pod', () => {
     });
   });
 
-  it('must name an account in the end, whoever takes it away each time', async () => {
+  it('is rejected if a mutating policy removes its ServiceAccount on every pass', async () => {
     const admin = cluster.client();
     const admission = 'admissionregistration.k8s.io/v1';
     await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'changed' } });
@@ -208,7 +208,7 @@ describe('a Pod', () => {
   });
 });
 
-it('a Pod waits a moment for the account `default`, and for no other', async () => {
+it('Pod admission waits briefly for the default ServiceAccount, but not for others', async () => {
   const bare = await startCluster({ controllers: ['*', '-serviceaccount-controller'] });
   try {
     const client = bare.client();
@@ -228,12 +228,12 @@ it('a Pod waits a moment for the account `default`, and for no other', async () 
   }
 });
 
-describe('a Pod that a kubelet runs by itself', () => {
+describe('a mirror Pod', () => {
   const annotations = { 'kubernetes.io/config.mirror': 'x' };
   const mirror = (spec: object) => create({ nodeName: 'n', ...spec }, { name: 'm', annotations });
   const volume = (source: object) => ({ volumes: [{ name: 'v', ...source }] });
 
-  it('is given nothing', async () => {
+  it('gets no ServiceAccount or token volume', async () => {
     const spec = await create({ nodeName: 'n' }, { annotations });
     expect(spec).not.toHaveProperty('serviceAccountName');
     expect(spec).not.toHaveProperty('volumes');
@@ -254,7 +254,7 @@ describe('a Pod that a kubelet runs by itself', () => {
   });
 });
 
-it('Pods of an account with thousands of Secrets take many turns', async () => {
+it('yields to the event loop when a ServiceAccount has thousands of imagePullSecrets', async () => {
   const imagePullSecrets = Array.from({ length: 10_000 }, (_, index) => ({ name: `s${index}` }));
   await cluster.client().create({ ...account('rich'), imagePullSecrets });
   const turnsOf = (serviceAccountName: string): Promise<number> =>
