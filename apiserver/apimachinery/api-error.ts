@@ -1,5 +1,5 @@
-// ApiError: every failure a client sees, as the Status body a real API server sends.
-// Constructors carry the real reason, code and message shape (source: apimachinery's api/errors).
+// API errors and their Status bodies. The constructors use the reasons, codes and messages of
+// apimachinery's api/errors.
 import type { JsonObject } from './kube-object.js';
 
 export interface StatusCause {
@@ -28,12 +28,13 @@ export interface Status {
   readonly code?: number;
 }
 
-/** What an error names: `pods`, or `deployments.apps`. */
+/** The group and resource that an error refers to, such as `pods` or `deployments.apps`. */
 export interface QualifiedResource {
   readonly group: string;
   readonly plural: string;
 }
 
+/** A failed API request, with the HTTP status `code`, `reason` and `details` of its Status. */
 export class ApiError extends Error {
   readonly code: number;
   readonly reason: string;
@@ -55,7 +56,7 @@ export class ApiError extends Error {
     this.metadata = more.metadata ?? {};
   }
 
-  /** What is answered; whatever the client sent that made the texts long, it stays within errorCharactersMax. */
+  /** Returns the response body. The message and causes are truncated to `maxErrorCharacters`. */
   toStatus(): Status {
     return {
       kind: 'Status',
@@ -70,7 +71,7 @@ export class ApiError extends Error {
   }
 }
 
-/** Of an error's message, and of its causes together. */
+/** The limit for an error's message and, separately, for all of its causes together. */
 export const errorCharactersMax = 128 * 1024;
 
 const shortened = (text: string): string =>
@@ -107,7 +108,7 @@ export function notFound(resource: QualifiedResource, name: string): ApiError {
   });
 }
 
-/** What apiserver says for a path below a served group version that leads nowhere. */
+/** The 404 that kube-apiserver returns for an unknown path under a served group version. */
 export const noSuchResource = (): ApiError =>
   new ApiError(404, 'NotFound', 'the server could not find the requested resource', {
     details: {},

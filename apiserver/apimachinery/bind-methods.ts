@@ -1,7 +1,8 @@
-// Methods that stay with their object when they are taken off it: `const { client, stop } = cluster`.
+// Binds an instance's methods so that they can be destructured: `const { client, stop } = cluster`.
 
 export function bound<T extends object>(object: T): T {
-  const prototype = Object.getPrototypeOf(object) as object; // as: it is an instance of a class
+  // Safe because the object is a class instance.
+  const prototype = Object.getPrototypeOf(object) as object;
   for (const [name, member] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
     const value: unknown = member.value;
     if (typeof value === 'function' && name !== 'constructor')

@@ -1,8 +1,8 @@
-// Type: a schema as everything that walks over objects sees it: decoding, pruning, defaults, checks, ownership, patches.
-// Compiled once by apiserver/schema/compile-type.ts, a struct's members when somebody first asks for them.
+// The compiled form of a schema, used for decoding, pruning, defaulting, validation, field
+// ownership and patching. compile-type.ts builds it, compiling struct fields on first use.
 import type { Json } from './kube-object.js';
 
-/** What Go's decoder takes as one value. */
+/** The types that Go decodes as a single value. */
 export type LeafKind =
   | 'string'
   | 'int32'
@@ -14,14 +14,14 @@ export type LeafKind =
   | 'int-or-string'
   | 'time'
   | 'micro-time'
-  /** Kept as it is, whatever it is. */
+  /** Any value, preserved unchanged. */
   | 'any'
   /** As `any`, but must be an object: RawExtension, FieldsV1. */
   | 'raw';
 
 /**
- * To decode a value, `leaf` is looked at first, then `map`, then `list`. To tell who owns what, a type may leave open
- * which of `scalar`, `list` and `map` its value is.
+ * Decoding checks `leaf` first, then `map`, then `list`. For field ownership, a type may allow more
+ * than one of `scalar`, `list` and `map`.
  */
 export interface Type {
   /** As Go's reflect prints it: `int32`, `v1.RestartPolicy`. */
@@ -30,7 +30,9 @@ export interface Type {
   readonly scalar: ScalarType | undefined;
   readonly map: MapType | undefined;
   readonly list: ListType | undefined;
-  /** Objects are read as these, though they are owned as the type around says: schemas inside schemas. */
+  /**
+   * The type used to decode objects; ownership still follows this type. Used for nested schemas.
+   */
   readonly objectsAs?: Type;
 }
 
@@ -38,10 +40,10 @@ export type ScalarType = 'numeric' | 'string' | 'boolean' | 'untyped';
 
 export interface ListType {
   readonly item: Type;
-  /** Items are owned together, or one by one: told apart as a whole (`set`) or by some of their members. */
+  /** The x-kubernetes-list-type: items are owned together, by value (`set`) or by key (`map`). */
   readonly kind: 'atomic' | 'set' | 'map';
   readonly keys: readonly KeyField[];
-  /** The same in the order in which path elements have them. */
+  /** The keys in the order used by path elements. */
   readonly sortedKeys: readonly KeyField[];
 }
 
@@ -51,41 +53,43 @@ export interface KeyField {
 }
 
 export interface MapType {
-  /** Else a map of whatever keys. */
+  /** False for a map with arbitrary keys. */
   readonly isStruct: boolean;
   readonly fields: ReadonlyMap<string, Field>;
-  /** Members that a struct does not have are kept (x-kubernetes-preserve-unknown-fields). */
+  /** Whether undeclared fields are preserved (x-kubernetes-preserve-unknown-fields). */
   readonly keepsUnknown: boolean;
-  /** Owned as a whole. */
+  /** Whether the value is owned as a whole. */
   readonly isAtomic: boolean;
-  /** The members of a map. In a struct: how members that are not declared are owned; undefined: there may be none. */
+  /**
+   * The type of a map's values or of a struct's undeclared fields. Undefined if none are allowed.
+   */
   readonly others: Type | undefined;
-  /** Of a custom resource's map: a null is no member, as its schema allows none. */
+  /** Whether null values are pruned, as in a custom resource map that is not nullable. */
   readonly dropsNulls?: boolean;
-  /** Of a struct: what its members are when they are absent. */
+  /** The default values of a struct's fields. */
   readonly defaults: ReadonlyMap<string, Default>;
   /** The fields of a built-in struct that are serialized even when they are unset. */
   readonly zeros: readonly { readonly name: string; readonly value: Json }[];
-  /** Of a struct: the members that have defaults somewhere below them. */
+  /** The struct fields that have defaults at any depth below them. */
   readonly withDefaultsBelow: ReadonlyMap<string, Type>;
 }
 
 export interface Default {
   readonly value: Json;
-  /** What the member takes in JSON. */
+  /** The size of the field in JSON. */
   readonly bytes: number;
 }
 
 export interface Field {
   readonly type: Type;
-  /** `f:name`: made once, as every walk over owned fields needs it. */
+  /** The path element `f:name`, precomputed because every managedFields traversal needs it. */
   readonly element: string;
   /** What Go serializes when the field is unset, or undefined if it omits the field. */
   readonly zero: Json | undefined;
   readonly isRequired: boolean;
-  /** '', 0 and false are left out, as Go does with what is no pointer. */
+  /** Whether '', 0 and false are omitted, as Go does for non-pointer omitempty fields. */
   readonly omitsZero?: boolean;
-  /** A null is a value of its own; only custom resources' schemas say so. */
+  /** Whether null is a valid value. Only CRD schemas set this. */
   readonly isNullable: boolean;
   /** How a strategic merge patch treats it: 'merge', 'replace' or '' (maps merge, lists are replaced). */
   readonly patchStrategy: string;
@@ -105,7 +109,7 @@ const free = {
 };
 const atomicList = { kind: 'atomic', keys: [], sortedKeys: [] } as const;
 
-/** Whatever it is, whoever wrote it owns it as a whole. */
+/** An untyped value that is owned atomically. */
 export const opaque: Type = {
   goType: 'runtime.RawExtension',
   leaf: 'raw',
@@ -125,7 +129,7 @@ export const opaque: Type = {
   },
 };
 
-/** Of values without a schema lists are owned as a whole, maps are not. */
+/** A schemaless value: lists are atomic and maps are granular. */
 export const anything: Type = {
   goType: 'interface {}',
   leaf: 'any',

@@ -1,4 +1,7 @@
-/** Tells of value after value whether it was there before, in one step each: lists of clients have no limit but the body's. */
+/**
+ * Returns a function that reports whether it has seen a value before. Each call is O(1), which
+ * matters because only the body size limits the length of a client's list.
+ */
 export function repeats(): (value: unknown) => boolean {
   const seen = new Set<unknown>();
   return (value) => {

@@ -1,4 +1,4 @@
-// Go's durations (`1m30s`, `500ms`, `0`), as flags and the ?timeout= parameter write them.
+// Parses Go durations (`1m30s`, `500ms`, `0`), as used in flags and the `timeout` parameter.
 
 const unitMs: Readonly<Record<string, number>> = {
   ns: 1e-6,
@@ -10,10 +10,10 @@ const unitMs: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-/** Expressions read durations that users wrote: a megabyte of `1h1h1h` takes half a second. */
+/** CEL expressions parse user-supplied durations, and 1 MB of `1h1h1h` takes half a second. */
 const durationLengthMax = 1_000;
 
-/** Milliseconds; undefined when the text is no duration. */
+/** Returns the duration in milliseconds, or undefined if the string is invalid. */
 export function goDuration(value: string): number | undefined {
   if (value.length > durationLengthMax) return undefined;
   if (/^[-+]?0$/.test(value)) return 0;

@@ -1,10 +1,10 @@
-// The end of a name that the server makes up, as of one with a generateName.
+// Generates the random suffix of server-generated names, such as those from `generateName`.
 
-/** Without vowels and look-alikes. */
+/** Omits vowels and easily confused characters. */
 const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
 export const suffixLength = 5;
 
-/** `random`: uniform in [0, 1). */
+/** `random` must be uniform in [0, 1). */
 export const nameSuffix = (random: () => number): string =>
   Array.from(
     { length: suffixLength },

@@ -1,10 +1,10 @@
-// A URL taken apart, as Go does for requests: it begins with a scheme or a slash. Go reads it twice, first with its fragment, so that
-// one counts as part of the path there, and once more without.
+// Parses a request URL (one that starts with a scheme or a slash) as Go does. The URL is parsed
+// twice: first with the fragment counted as part of the path, then without the fragment.
 import { parseIp } from './ip.js';
 
 export interface UrlParts {
   readonly scheme: string;
-  /** With its port. */
+  /** Includes the port. */
   readonly host: string;
   readonly path: string;
   readonly query: string;
@@ -12,7 +12,7 @@ export interface UrlParts {
 
 type Problem = string;
 
-/** A text says what is wrong. */
+/** Returns the parsed URL, or an error message. */
 export function readUrl(text: string): UrlParts | Problem {
   const [plain = ''] = text.split('#', 1);
   const asRequest = partsOf(text, true);
@@ -20,7 +20,7 @@ export function readUrl(text: string): UrlParts | Problem {
   return typeof parts === 'string' ? `parse ${JSON.stringify(text)}: ${parts}` : parts;
 }
 
-/** By the first of the two readings alone. */
+/** Applies only the first pass, like Go's url.ParseRequestURI. */
 export const isRequestUri = (text: string): boolean => typeof partsOf(text, true) !== 'string';
 
 const control = /[\0-\x1f\x7f]/;
@@ -62,7 +62,7 @@ function hostProblem(scheme: string, host: string): Problem | undefined {
   if (bracket > 0) return 'invalid IP-literal';
   const close = host.lastIndexOf(']');
   if (bracket === 0 && close < 0) return "missing ']' in host";
-  // Databases are reached at lists of hosts, each with a port: only the last is looked at.
+  // Database URLs may list several hosts with ports; only the last port is checked.
   const isStrict = scheme === 'http' || scheme === 'https';
   const colon = isStrict ? host.indexOf(':') : host.lastIndexOf(':');
   const port = bracket === 0 ? host.slice(close + 1) : colon < 0 ? '' : host.slice(colon);
@@ -76,7 +76,7 @@ function hostProblem(scheme: string, host: string): Problem | undefined {
     : `invalid character ${JSON.stringify(character)} in host name`;
 }
 
-/** A zone follows `%25`. */
+/** Validates an IPv6 literal, ignoring the zone after `%25`. */
 function addressProblem(given: string): Problem | undefined {
   const [address = ''] = given.split('%25', 1);
   if (address.includes(':') && parseIp(address) !== undefined) return undefined;

@@ -1,12 +1,12 @@
-// Steps: long work of pure code in pieces. It yields after each of them; whoever runs it decides what happens in
-// between (apiserver/rest/write-yielder.ts).
+// A long computation written as a generator that yields after each step. The caller decides whether
+// to yield to the event loop between steps (see rest/write-yielder.ts).
 
 export type Steps<T> = Generator<undefined, T, undefined>;
 
-/** So many members of a map, or items of a list, are one step. */
+/** The number of map entries or list items processed in one step. */
 export const membersPerStep = 1_000;
 
-/** Does the work now; of many items it is left to `later`, if there is one. */
+/** Processes the items now, or defers the work to `deferred` if it is set and there are many. */
 export function nowOrLater<T>(
   items: readonly T[],
   work: (item: T) => void,
@@ -16,7 +16,7 @@ export function nowOrLater<T>(
   else later.push(eachInSteps(items, work));
 }
 
-/** The same for work that comes in steps itself. */
+/** Like `runOrDefer`, for work that is already incremental. */
 export function stepsNowOrLater(
   steps: Steps<void>,
   itemsCount: number,
@@ -26,7 +26,7 @@ export function stepsNowOrLater(
   else later.push(steps);
 }
 
-/** All steps, with nothing in between. */
+/** Runs all steps synchronously. */
 export function atOnce<T>(steps: Steps<T>): T {
   for (;;) {
     const step = steps.next();
@@ -42,14 +42,14 @@ export function* eachInSteps<T>(items: Iterable<T>, work: (item: T) => void): St
   }
 }
 
-/** What was left for later. It may leave more, which joins the list. */
+/** Runs deferred work, including any that is appended to the list while it runs. */
 export function* takeSteps(later: readonly Steps<void>[]): Steps<void> {
   for (const steps of later) yield* steps;
 }
 
 const itemsPerStep = 2_000;
 
-/** A sorted copy; equal items come in any order. Runs as long as a step are sorted, then merged two by two. */
+/** Returns a sorted copy, using a merge sort of runs that each take one step. It is not stable. */
 export function* sortInSteps<T extends object>(
   items: readonly T[],
   compare: (a: T, b: T) => number,
@@ -59,7 +59,7 @@ export function* sortInSteps<T extends object>(
     runs.push(items.slice(from, from + itemsPerStep).sort(compare));
     yield;
   }
-  // What is merged joins the others: the last run is all of them.
+  // Merged runs are appended, so the last run holds all items.
   for (let at = 0; at + 1 < runs.length; at += 2)
     runs.push(yield* merge(runs[at] ?? [], runs[at + 1] ?? [], compare));
   return runs.at(-1) ?? [];

@@ -1,5 +1,4 @@
-// IP addresses and CIDRs: parsing into numbers, and apimachinery's messages for what is wrong.
-// Addresses are compared as (family, bigint); `formatIp` gives the canonical text.
+// Parses, formats and validates IP addresses and CIDRs, with apimachinery's error messages.
 
 export interface IpAddress {
   readonly family: 4 | 6;
@@ -11,7 +10,7 @@ export interface Cidr {
   readonly bits: number;
 }
 
-/** Undefined when it is not an address. Leading zeros, zones and IPv4-mapped forms are not accepted. */
+/** Returns undefined for an invalid address, including one with leading zeros or a zone. */
 export function parseIp(text: string): IpAddress | undefined {
   return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
 }
@@ -30,7 +29,7 @@ function parseIpv4(text: string): IpAddress | undefined {
   return { family: 4, value: BigInt(value) };
 }
 
-/** Eight groups, the last two dotted. What is longer may be a megabyte, of as many groups. */
+/** The longest valid address. Checking it first avoids splitting a megabyte of groups. */
 const ipv6LengthMax = '0000:0000:0000:0000:0000:ffff:255.255.255.255'.length;
 
 function parseIpv6(text: string): IpAddress | undefined {
@@ -63,7 +62,7 @@ function groups(text: string, mayEndDotted: boolean): bigint[] | undefined {
   return result;
 }
 
-/** The shortest usual form (RFC 5952 for IPv6). */
+/** Returns the canonical form (RFC 5952 for IPv6). */
 export function formatIp({ family, value }: IpAddress): string {
   if (family === 4) return [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 255n).join('.');
   const parts = Array.from({ length: 8 }, (_, index) =>
@@ -106,7 +105,7 @@ export function isIp(text: string): string[] {
   const address = parseIp(text);
   if (address !== undefined)
     return isMapped(text, address) ? ['must not be an IPv4-mapped IPv6 address'] : [];
-  // Some read those as octal numbers.
+  // Some parsers read leading zeros as octal.
   const isOctal = /^\d+(?:\.\d+){3}$/.test(text) && parseIp(withoutZeros(text)) !== undefined;
   return [
     isOctal
@@ -117,7 +116,7 @@ export function isIp(text: string): string[] {
 
 const withoutZeros = (text: string): string => text.replace(/\b0+(?=\d)/g, '');
 
-/** `::ffff:1.2.3.4`: some read it as the address of one family, some of the other. */
+/** Detects `::ffff:1.2.3.4`, which some software treats as IPv4 and some as IPv6. */
 const isMapped = (text: string, { family, value }: IpAddress): boolean =>
   text.includes(':') && (family === 4 || value >> 32n === 0xffffn);
 
@@ -126,7 +125,7 @@ export const isIpv4 = (text: string): string[] =>
 export const isIpv6 = (text: string): string[] =>
   parseIp(text)?.family === 6 ? [] : ['must be a valid IPv6 address'];
 
-/** A range that everybody reads alike. */
+/** Validates that a CIDR is well-formed and unambiguous. */
 export function isCidr(text: string): string[] {
   const cidr = parseCidr(text);
   if (cidr === undefined) {
@@ -143,7 +142,7 @@ export function isCidr(text: string): string[] {
     : ['must not have bits set beyond the prefix length'];
 }
 
-/** Of an address: whether it is the only text for it. Newer kinds take no other. */
+/** Validates that an address is in canonical form, as newer kinds require. */
 export function isCanonicalIp(text: string): string[] {
   const address = parseIp(text);
   if (address === undefined || isMapped(text, address)) return [];
@@ -151,7 +150,7 @@ export function isCanonicalIp(text: string): string[] {
   return text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];
 }
 
-/** An address with the size of its network, in the only text for it. */
+/** Validates an address with a prefix length, in canonical form. */
 export function isInterfaceAddress(text: string): string[] {
   const cidr = parseCidr(withoutZeros(text));
   if (cidr === undefined)
@@ -160,7 +159,7 @@ export function isInterfaceAddress(text: string): string[] {
   return text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];
 }
 
-/** Of a CIDR: whether it is written as usual. Older kinds take others, too. */
+/** Validates that a CIDR is in canonical form. Older kinds also accept other forms. */
 export function isCanonicalCidr(text: string): string[] {
   const cidr = parseCidr(text);
   if (cidr === undefined || isCidr(text).length > 0) return [];

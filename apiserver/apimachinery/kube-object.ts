@@ -1,5 +1,5 @@
-// KubeObject: a Kubernetes object as parsed JSON. Integers outside the double's safe range are bigint
-// (apiserver/apimachinery/json/json.ts reads and writes them); absent fields are absent, never null or "".
+// Types for Kubernetes objects as parsed JSON. Integers outside the safe range of a double are
+// bigint. Unset fields are absent, never null or "".
 
 export type Json = null | boolean | number | bigint | string | Json[] | JsonObject;
 export interface JsonObject {
@@ -25,6 +25,7 @@ export interface ManagedFieldsEntry extends JsonObject {
   subresource?: string;
 }
 
+/** The standard object metadata (`metav1.ObjectMeta`). Timestamps are RFC 3339 strings. */
 export interface ObjectMeta extends JsonObject {
   name?: string;
   generateName?: string;
@@ -42,7 +43,7 @@ export interface ObjectMeta extends JsonObject {
   managedFields?: ManagedFieldsEntry[];
 }
 
-/** Type-checked only as far as said here: everything below `metadata` is as the client sent it until validated. */
+/** A Kubernetes object of any kind. Fields other than those declared here are untyped. */
 export interface KubeObject extends JsonObject {
   apiVersion: string;
   kind: string;

@@ -1,16 +1,15 @@
-// LocalClient: the Kubernetes API as one user, without a socket. What it is given is never changed or kept, what it
-// returns is the caller's own; every refusal is an ApiError, as the same request would get over HTTPS. Controllers,
-// admission, the page and the tests of library users share it. Options have the API's own names.
+// The public types of the in-process API client, which controllers, admission plugins, the console
+// and library users share. Options use the names of the Kubernetes API.
 import type { KubeObject, ObjectMeta } from './kube-object.js';
 
-/** Objects of a kind: in one namespace or, without one, in all of them. */
+/** Identifies the objects of a kind in one namespace, or in all namespaces if none is set. */
 export interface KindRef {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespace?: string | undefined;
 }
 
-/** An object, or whatever says its apiVersion, kind and metadata: typed objects of other libraries fit. */
+/** Any value with an apiVersion, kind and metadata, including typed objects of other libraries. */
 export interface ObjectLike {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
@@ -23,11 +22,11 @@ export interface ObjectLike {
     | undefined;
 }
 
-/** One object, by its name or by itself. Without a namespace it is looked for in `default`, as kubectl does. */
+/** Identifies one object, by name or by the object itself. The namespace defaults to `default`. */
 export type ObjectRef =
   (KindRef & { readonly name: string; readonly metadata?: never }) | ObjectLike;
 
-/** An object as the server has it. A dry run's has no resourceVersion. */
+/** An object as returned by the server. The result of a dry run has no resourceVersion. */
 export type Stored<T> = T & {
   apiVersion: string;
   kind: string;
@@ -39,58 +38,66 @@ export type Stored<T> = T & {
   };
 };
 
+/** A list response, or one page of it. */
 export interface ObjectList<T> {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: {
     readonly resourceVersion: string;
-    /** Asks for the next page. */
+    /** The token for the next page. Pass it as `ListOptions.continue`. */
     readonly continue?: string;
     readonly remainingItemCount?: number;
   };
   readonly items: Stored<T>[];
 }
 
+/** A watch event. The object of a BOOKMARK carries only a resourceVersion. */
 export interface WatchEvent<T> {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK';
   readonly object: Stored<T>;
 }
 
+/** Options accepted by every client method. */
 export interface CallOptions {
-  /** Gives up what is not being written yet: the call rejects with the signal's reason. */
+  /** Cancels the call unless its write has started. The call rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Gets what comes in `Warning` headers over HTTPS. */
+  /** Called with each warning that an HTTPS client would receive in a `Warning` header. */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
+/** Options for reads. `resourceVersion` has the same meaning as in the Kubernetes API. */
 export interface GetOptions extends CallOptions {
   readonly resourceVersion?: string | undefined;
 }
 
+/** Filters for list, watch and deleteCollection. */
 export interface Selectors {
-  /** `app=web,tier!=db` */
+  /** A label selector, such as `app=web,tier!=db`. */
   readonly labelSelector?: string | undefined;
-  /** `status.phase=Running` */
+  /** A field selector, such as `status.phase=Running`. */
   readonly fieldSelector?: string | undefined;
 }
 
+/** Options for `LocalClient.list`. */
 export interface ListOptions extends GetOptions, Selectors {
   readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan' | undefined;
-  /** Items of a page; the list's metadata.continue asks for the next. */
+  /** The maximum number of items per page. `metadata.continue` is set if more remain. */
   readonly limit?: number | undefined;
   readonly continue?: string | undefined;
 }
 
+/** Options for `LocalClient.watch`. */
 export interface WatchOptions extends GetOptions, Selectors {
   readonly allowWatchBookmarks?: boolean | undefined;
 }
 
+/** Options for requests that create or modify an object. */
 export interface WriteOptions extends CallOptions {
-  /** Does everything but write. */
+  /** Runs admission and validation without persisting the result. */
   readonly dryRun?: boolean | undefined;
-  /** Who owns the fields that are set; otherwise the client's own name. */
+  /** The field manager recorded in managedFields. Defaults to the client's name. */
   readonly fieldManager?: string | undefined;
-  /** What becomes of unknown fields. They are warned of unless this says otherwise. */
+  /** How unknown fields are handled. Defaults to `Warn`. */
   readonly fieldValidation?: 'Ignore' | 'Warn' | 'Strict' | undefined;
 }
 
@@ -99,38 +106,51 @@ export interface SubresourceOptions {
   readonly subresource?: string | undefined;
 }
 
+/** Options for `LocalClient.patch`. */
 export interface PatchOptions extends WriteOptions {
-  /** A list is a JSON patch, everything else a merge patch unless this says otherwise. */
+  /** The patch type. Defaults to `json` for an array and to `merge` otherwise. */
   readonly type?: 'json' | 'merge' | 'strategic' | undefined;
 }
 
+/** Options for `LocalClient.apply`. */
 export interface ApplyOptions extends WriteOptions {
-  /** Takes fields from other managers. */
+  /** Takes ownership of fields that conflict with other managers. */
   readonly force?: boolean | undefined;
 }
 
+/** Options for `LocalClient.change`. */
 export interface ChangeOptions extends WriteOptions, SubresourceOptions {}
 
+/** Options for `LocalClient.delete` and `LocalClient.deleteCollection`. */
 export interface DeleteOptions extends CallOptions {
   readonly dryRun?: boolean | undefined;
   readonly gracePeriodSeconds?: number | undefined;
   readonly propagationPolicy?: 'Foreground' | 'Background' | 'Orphan' | undefined;
-  /** Only this very object, not a newer one of the same name. */
+  /** Fails with 409 Conflict unless the object has this UID and resourceVersion. */
   readonly preconditions?:
     | { readonly uid?: string | undefined; readonly resourceVersion?: string | undefined }
     | undefined;
 }
 
-/** /status, /scale, /eviction, ... of one object. */
+/** A client for one subresource of an object, such as `status`, `scale` or `eviction`. */
 export interface Subresource {
   get<T = KubeObject>(options?: GetOptions): Promise<Stored<T>>;
-  /** An Eviction or Binding: the answer is a Status. */
+  /** Posts to the subresource. For an Eviction or a Binding, the response is a Status. */
   create<T = KubeObject>(body: ObjectLike, options?: WriteOptions): Promise<T>;
   update<T extends ObjectLike>(object: T, options?: WriteOptions): Promise<Stored<T>>;
   patch<T = KubeObject>(patch: object, options?: PatchOptions): Promise<Stored<T>>;
   apply<T extends ObjectLike>(configuration: T, options?: ApplyOptions): Promise<Stored<T>>;
 }
 
+/**
+ * An in-process Kubernetes API client that acts as one user. It never mutates or retains its
+ * arguments, and the caller owns the objects it returns. A failed request rejects with the ApiError
+ * that it would receive over HTTPS.
+ *
+ * @example
+ *   const ref = { apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' };
+ *   const configMap = await client.get(ref);
+ */
 export interface LocalClient {
   get<T = KubeObject>(
     ref: ObjectRef,
@@ -138,12 +158,24 @@ export interface LocalClient {
   ): Promise<Stored<T>>;
   list<T = KubeObject>(kind: KindRef, options?: ListOptions): Promise<ObjectList<T>>;
   /**
-   * Without a resourceVersion the objects there are come first, as ADDED. It begins with the first event that is asked for
-   * and ends with its signal, with its loop, or when the server has lost its place: then list and watch again.
+   * Watches for changes. Without a resourceVersion, existing objects are sent first as ADDED. The
+   * watch starts when iteration starts. It ends when the signal aborts, the loop exits, or the
+   * server can no longer continue it; in that case, list and watch again.
+   *
+   * @throws ApiError 410 if the resourceVersion is too old.
+   * @example
+   *   for await (const { type, object } of client.watch({ apiVersion: 'v1', kind: 'Pod' }))
+   *     console.log(type, object.metadata.name);
    */
   watch<T = KubeObject>(kind: KindRef, options?: WatchOptions): AsyncIterable<WatchEvent<T>>;
   create<T extends ObjectLike>(object: T, options?: WriteOptions): Promise<Stored<T>>;
-  /** With its resourceVersion it is refused (409) when somebody else has written since. */
+  /**
+   * Replaces an object.
+   *
+   * @throws ApiError 409 if the object's resourceVersion is set and is no longer current.
+   * @example
+   *   await client.update({ ...configMap, data: { mode: 'fast' } });
+   */
   update<T extends ObjectLike>(
     object: T,
     options?: WriteOptions & SubresourceOptions,
@@ -154,22 +186,42 @@ export interface LocalClient {
     options?: PatchOptions & SubresourceOptions,
   ): Promise<Stored<T>>;
   /**
-   * Reads the object, lets `change` change it and writes it, again with the newer one when somebody else was faster.
-   * `change` may return a whole new object instead, or false to leave it as it is; what it promises is waited for.
+   * Reads an object, calls `change` to mutate it and writes it back, retrying on conflict. `change`
+   * may be async, and may return a replacement object, or false to skip the write.
+   *
+   * @throws ApiError 404 if the object does not exist.
+   * @example
+   *   await client.change(ref, (object) => {
+   *     object.metadata.labels = { tier: 'web' };
+   *   });
    */
   change<T = KubeObject>(
     ref: ObjectRef,
     change: (object: Stored<T>) => unknown,
     options?: ChangeOptions,
   ): Promise<Stored<T>>;
-  /** Server-side apply: creates the object or changes what the configuration says. */
+  /**
+   * Creates or updates an object with server-side apply.
+   *
+   * @throws ApiError 409 if a field conflicts with another manager and `force` is not set.
+   * @example
+   *   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'demo' } };
+   *   await client.apply(namespace, { fieldManager: 'setup' });
+   */
   apply<T extends ObjectLike>(
     configuration: T,
     options?: ApplyOptions & SubresourceOptions,
   ): Promise<Stored<T>>;
-  /** The object as it still is when finalizers or a grace period hold it; undefined: it is gone. */
+  /**
+   * Deletes an object.
+   *
+   * @returns the object if finalizers or a grace period delay its removal, otherwise undefined.
+   * @throws ApiError 404 if the object does not exist, or 409 if a precondition fails.
+   * @example
+   *   await client.delete({ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' });
+   */
   delete<T = KubeObject>(ref: ObjectRef, options?: DeleteOptions): Promise<Stored<T> | undefined>;
-  /** What was there. */
+  /** Deletes the objects that match the selectors and returns them. */
   deleteCollection<T = KubeObject>(
     kind: KindRef,
     options?: DeleteOptions & Selectors,

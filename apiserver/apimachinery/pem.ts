@@ -1,14 +1,14 @@
-// Blocks of PEM text (RFC 7468), found in one pass, as Go's pem.Decode finds them: who reads a text after this server must not find another
-// block in it. BEGIN and END begin a line, a block ends at the next END, and what is no Base64, or ends with another label, is no block.
-// Text between blocks is free.
+// Finds PEM blocks (RFC 7468) in one pass, matching Go's pem.Decode so that other readers see the
+// same blocks. BEGIN and END must start a line, and a block ends at the next END. Blocks with
+// invalid Base64 or mismatched labels are skipped, as is text between blocks.
 
 export interface PemBlock {
   readonly label: string;
-  /** Base64, without blanks and line ends. */
+  /** The Base64 content, without whitespace. */
   readonly content: string;
-  /** Lines such as `Proc-Type: 4,ENCRYPTED` stand before the content. */
+  /** Whether headers such as `Proc-Type: 4,ENCRYPTED` precede the content. */
   readonly hasHeaders: boolean;
-  /** All of it, as it was written. */
+  /** The whole block, verbatim. */
   readonly text: string;
 }
 
@@ -20,7 +20,7 @@ export function* pemBlocks(text: string): Generator<PemBlock> {
   for (let from = 0; ;) {
     const end = text.indexOf(endMark, from);
     if (end < 0) return;
-    // Of several BEGIN lines before one END the last counts.
+    // If several BEGIN lines precede an END, the last one starts the block.
     const before = text.slice(from, end);
     const begin = before.lastIndexOf(beginMark);
     const block = begin < 0 ? undefined : blockAt(text, from + begin, end);
@@ -48,7 +48,7 @@ function blockAt(text: string, start: number, end: number): PemBlock | undefined
   return { label, content, hasHeaders, text: text.slice(start, end + 1 + close.length) };
 }
 
-/** With its end. */
+/** Returns the line that starts at `from`, including its line break. */
 function lineAt(text: string, from: number): string {
   const end = text.indexOf('\n', from);
   return text.slice(from, end < 0 ? text.length : end + 1);

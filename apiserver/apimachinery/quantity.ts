@@ -41,19 +41,19 @@ const nanoMax = (2n ** 63n - 1n) * 10n ** 9n;
 const digitsMax = 1000;
 const exponentMax = 400;
 
-/** `100m`, `64Mi`, `2`: nearly all quantities. Valid and canonical by their form alone. */
+/** Matches most quantities (`100m`, `64Mi`, `2`). A match is both valid and canonical. */
 const everyday = /^[1-9]\d{0,2}(?:[mkMGT]|[KMGT]i)?$/;
 
 export const isQuantity = (text: string): boolean =>
   everyday.test(text) || typeof readText(text) !== 'string';
 
-/** In an object, blanks around a quantity do not count. In expressions they do. */
+/** Trims the spaces around a quantity, which objects allow and CEL expressions do not. */
 export const quantityText = (value: Json): Json =>
   typeof value === 'string' && !everyday.test(value)
     ? value.replace(/^[ \u00a0]+/, '').replace(/(?<![ \u00a0])[ \u00a0]+$/, '')
     : value;
 
-/** Undefined: it is one. Numbers count as their text. */
+/** Returns an error message, or undefined for a valid quantity. Numbers are parsed as strings. */
 export function quantityError(value: Json): string | undefined {
   if (typeof value === 'string' && everyday.test(value)) return undefined;
   const result = read(value);
@@ -140,7 +140,7 @@ export const quantityMilliValue = (quantity: Quantity): bigint =>
   ceilDivide(quantity.nano, perThousandth);
 export const isIntegerQuantity = (quantity: Quantity): boolean => quantity.nano % perUnit === 0n;
 
-/** To thousandths, away from zero. */
+/** Rounds to thousandths, away from zero. */
 export function inThousandths(quantity: Quantity): Quantity {
   const { nano, format } = quantity;
   const rest = nano % perThousandth;
@@ -152,8 +152,8 @@ const wholeBinary = /^\d{1,19}(?:[KMGTPE]i)?$/;
 const amountText = /^\d{1,30}[numkMGTPE]?$/;
 
 /**
- * Whether two texts are one amount, which an earlier version wrote otherwise: it kept what is smaller than a thousandth (`333300u`), and
- * made whole bytes of `0.6Gi`.
+ * Returns true if two strings differ only by a change in rounding between versions. An earlier
+ * version kept fractions below a thousandth (`333300u`) and rounded `0.6Gi` to whole bytes.
  */
 export function isRoundedAnew(one: string, other: string): boolean {
   return wasRounded(one, other) || wasRounded(other, one);
@@ -174,7 +174,7 @@ function wasRounded(before: string, now: string): boolean {
 /** Canonical text: `1000m` is `1`, `0.5` is `500m`, `1024Mi` is `1Gi`. */
 export function formatQuantity({ nano, format }: Quantity): string {
   if (nano === 0n) return '0';
-  // Go prints the decimal form of what is below 1024, and of what has a fraction.
+  // Go uses the decimal format for values below 1024 and for fractional values.
   const isBinary =
     format === 'BinarySI' && (nano >= kibi || nano <= -kibi) && nano % perUnit === 0n;
   if (isBinary) return binaryText(nano / perUnit);

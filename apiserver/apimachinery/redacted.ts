@@ -1,8 +1,10 @@
-// What a Secret holds is not repeated in a refusal: that stands in audit logs, and in those of whoever sent the request.
+// Keeps Secret data out of error messages, which end up in audit logs and client logs.
 import type { JsonObject } from './kube-object.js';
 
 export const redacted = '<secret contents redacted>';
 
-/** @param about what was asked to be changed, as it is stored; `value`: of it, or what it was to be changed by */
+/**
+ * Returns `value()`, or a placeholder if `target`, the stored object being changed, is a Secret.
+ */
 export const shownOf = (about: JsonObject, value: () => string): string =>
   about['kind'] === 'Secret' && about['apiVersion'] === 'v1' ? redacted : value();

@@ -1,5 +1,5 @@
-// SchemaNode: the part of OpenAPI that tells what a field is and how it merges. The built-in types'
-// nodes come from schemas/kubernetes-types.json, custom resources' from their CRD.
+// The subset of OpenAPI that describes a field's type and merge behavior. Built-in schemas come
+// from schemas/kubernetes-types.json, and custom resource schemas from their CRD.
 
 export interface SchemaNode {
   readonly $ref?: string;
@@ -12,9 +12,9 @@ export interface SchemaNode {
   readonly enum?: readonly unknown[];
   readonly default?: unknown;
   readonly 'x-markers'?: readonly string[];
-  /** What expressions call such an object; without it each place has a type of its own. Of schemas in our own sources only. */
+  /** The object's CEL type name. Without it, each path has its own type. Internal schemas only. */
   readonly 'x-type-name'?: string;
-  /** Members that are values in Go, with omitempty: of a built-in type only. */
+  /** The non-pointer omitempty fields of a built-in Go type. */
   readonly 'x-omitted-zeros'?: readonly string[];
   /** The fields that Go serializes when they are unset, with their values. `{}` is a struct. */
   readonly 'x-zero-values'?: Readonly<

@@ -1,3 +1,3 @@
-/** A text as a shell reads it back: as it is, or in quotes where it must be. */
+/** Quotes a string as one shell word, if it needs quoting. */
 export const shellWord = (text: string): string =>
   /^[\w./:-]*$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,5 +1,5 @@
-// Times as metav1.Time and MicroTime print and read them: RFC 3339 in UTC, whole seconds or microseconds.
-// A time is milliseconds since the epoch; the clock is always the caller's.
+// Formats and parses metav1.Time and MicroTime: RFC 3339 in UTC, in seconds or microseconds. Times
+// are milliseconds since the epoch.
 
 /** `2026-01-02T03:04:05Z`; the part below a second is cut off. */
 export function formatTime(ms: number): string {
@@ -30,12 +30,14 @@ export function parseTime(text: string): number | undefined {
   const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
   const fractionMs = fraction === '' ? 0 : Number(`0.${fraction.slice(1, 10)}`) * 1000;
   const sign = zone.startsWith('-') ? 1 : -1;
-  // The sum must not be rounded up to the next second, and the further off a time is, the fewer digits it has room for.
+  // The sum must not round up to the next second, and distant times have less precision.
   const fractionMaxMs = Math.abs(ms) < 2 ** 42 ? 999.9995 : 999.9;
   return ms + sign * offsetMinutes * 60_000 + Math.min(fractionMs, fractionMaxMs);
 }
 
-/** What this server writes, but for the last days of a month: every object has some, and is asked each time. */
+/**
+ * A fast path for the timestamps that this server writes (days 1 to 28), which every object has.
+ */
 const usualTime =
   /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
@@ -52,7 +54,7 @@ const layouts = {
   microTime: '2006-01-02T15:04:05.000000Z07:00',
 };
 
-/** What Go's time.Parse says of a text that is not a time; undefined when it is one. */
+/** Returns the error message of Go's time.Parse, or undefined if the time is valid. */
 export function timeError(text: string, layout: keyof typeof layouts = 'time'): string | undefined {
   if (isTime(text, layout))
     return hasFourDigits(text)
@@ -71,7 +73,7 @@ export function timeError(text: string, layout: keyof typeof layouts = 'time'): 
   return `parsing time ${JSON.stringify(text)}: extra text: ${JSON.stringify(rest)}`;
 }
 
-/** Its zone may put the last day of 9999 into a year that nobody could read again. */
+/** A zone offset can move the last day of 9999 into a year that cannot be parsed again. */
 function hasFourDigits(text: string): boolean {
   if (text.endsWith('Z')) return true;
   const year = new Date(parseTime(text) ?? 0).getUTCFullYear();

@@ -1,31 +1,35 @@
-// UserInfo: who makes a request, as authentication found it (authentication.k8s.io UserInfo).
+// The authenticated identity of a request (authentication.k8s.io UserInfo).
 
 export interface UserInfo {
   readonly name: string;
   readonly uid: string;
   readonly groups: readonly string[];
   readonly extra: Readonly<Record<string, readonly string[]>>;
-  /** Set where somebody else acts as him who may do so for single actions. */
+  /** Set when the user is impersonated under constrained impersonation (KEP-5284). */
   readonly impersonation?: Impersonation;
 }
 
 export interface Impersonation {
   readonly sender: UserInfo;
-  /** As the sender described him: without what a name implies. */
+  /** The user as named in the impersonation headers, without implied groups. */
   readonly target: UserInfo;
-  /** The verb that let him, `impersonate:user-info` for one. */
+  /** The verb that authorized the impersonation, such as `impersonate:user-info`. */
   readonly constraint: string;
 }
 
 export const mastersGroup = 'system:masters';
 
-/** Who acts as one for single actions must be one himself. */
+/**
+ * Returns true if the user is in `system:masters`. Under constrained impersonation, the
+ * impersonating user must be in that group too.
+ */
 export const isMaster = ({ groups, impersonation }: UserInfo): boolean =>
   groups.includes(mastersGroup) && (impersonation === undefined || isMaster(impersonation.sender));
 
 /**
- * Who is to wait where much is asked: he who asks, also as somebody else for single actions. The service accounts of a namespace are
- * one: whoever may make one there may make thousands. Those of kube-system are the cluster's own.
+ * Returns the key under which this user's requests are fair-queued. Constrained impersonation
+ * counts against the impersonating user. All ServiceAccounts in a namespace share one key, because
+ * a user who can create one can create thousands. Those in kube-system keep individual keys.
  */
 export const askerOf = ({ name, impersonation }: UserInfo): string => {
   const asker = impersonation?.sender.name ?? name;
@@ -38,7 +42,7 @@ export const askerOf = ({ name, impersonation }: UserInfo): string => {
 export const authenticatedGroup = 'system:authenticated';
 export const unauthenticatedGroup = 'system:unauthenticated';
 
-/** The server itself, where it is a client of its own. */
+/** The identity of the server's loopback client. */
 export const apiServer: UserInfo = {
   name: 'system:apiserver',
   uid: '',

@@ -1,4 +1,4 @@
-// The order in which Go sorts texts: by their bytes in UTF-8.
+// Compares strings by their UTF-8 bytes, as Go does.
 
 /** Differs from UTF-16's order, JavaScript's own, only for surrogate pairs. */
 export function compareText(a: string, b: string): number {

@@ -1,14 +1,14 @@
-// Which fields differ between two values of a key, as paths a reader knows: `spec.containers[main].image`.
+// Lists the fields that differ between two values, by path: `spec.containers[main].image`.
 
 export interface ChangedField {
   readonly path: string;
-  /** Undefined: was not there. */
+  /** Undefined if the field was added. */
   readonly before: unknown;
-  /** Undefined: is gone. */
+  /** Undefined if the field was removed. */
   readonly after: unknown;
 }
 
-/** At most `max` of them, in the order of the new value's members, then what is gone. */
+/** Returns at most `max` changes, in the new value's field order, followed by removed fields. */
 export function changedFields(before: unknown, after: unknown, max: number): ChangedField[] {
   const changes: ChangedField[] = [];
   compare('', before, after);
@@ -35,7 +35,7 @@ export interface Members {
   readonly values: ReadonlyMap<string, unknown>;
 }
 
-/** Undefined for what has none. Items of a list go by their names where all have one, else by their places. */
+/** Returns undefined for a scalar. List items are keyed by name if all have one, else by index. */
 export function membersOf(value: unknown): Members | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   if (!Array.isArray(value)) return { isList: false, values: new Map(Object.entries(value)) };
@@ -52,7 +52,7 @@ function nameOf(item: unknown): string | undefined {
   return typeof item.name === 'string' ? item.name : undefined;
 }
 
-/** A key with dots in it, such as a label's, stands in brackets. */
+/** Appends a key to a path. A key with dots, such as a label key, goes in brackets. */
 const joined = (path: string, name: string): string => {
   if (!/^[\w-]+$/.test(name)) return `${path}[${JSON.stringify(name)}]`;
   return path === '' ? name : `${path}.${name}`;

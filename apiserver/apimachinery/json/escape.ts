@@ -1,10 +1,10 @@
-// Strings of JSON that have escapes. The engine reads them many times as fast as a loop here could.
+// Decodes JSON strings that contain escapes with JSON.parse, which is much faster than a loop.
 import { unexpectedCharacter } from './syntax-error.js';
 
-/** What may follow a backslash, beside `u`. */
+/** The characters other than `u` that may follow a backslash. */
 export const shortEscapes = '"\\/bfnrt';
 
-/** Of the closing quote; of the text where there is none. `start`: of the opening one. */
+/** Returns the index of the quote that closes the one at `start`, or the text's length if none. */
 export function endOfString(text: string, start: number): number {
   for (let end = text.indexOf('"', start + 1); end >= 0; end = text.indexOf('"', end + 1)) {
     let before = end;
@@ -14,16 +14,19 @@ export function endOfString(text: string, start: number): number {
   return text.length;
 }
 
-/** `"\ud800"`: looking for one takes as long as reading a short text. */
+/**
+ * The length of `"\ud800"`. Shorter literals skip the surrogate search, which costs as much as
+ * parsing.
+ */
 const halfPairLength = 8;
 
 /**
- * What a string with its quotes says; undefined: it is none. Half a surrogate pair becomes U+FFFD, as in Go: no text here is ever
- * ill-formed.
+ * Decodes a quoted string literal, or returns undefined if it is invalid. A lone surrogate becomes
+ * U+FFFD, as in Go, so that all strings are well-formed.
  */
 export function escapedString(literal: string): string | undefined {
   try {
-    const value = JSON.parse(literal) as string; // as: it stands in quotes
+    const value = JSON.parse(literal) as string; // Safe because the literal is quoted.
     if (literal.length < halfPairLength || !/\\u[dD][89a-fA-F]/.test(literal)) return value;
     return value.replace(/\p{Surrogate}/gu, '\ufffd');
   } catch {
@@ -31,7 +34,7 @@ export function escapedString(literal: string): string | undefined {
   }
 }
 
-/** After `\u`. */
+/** Checks the four hex digits after `\u` and returns the index after them. */
 export function endOfHexDigits(text: string, from: number): number {
   for (let at = from; at < from + 4; at++)
     if (!/[\da-fA-F]/.test(text.charAt(at)))

@@ -1,8 +1,9 @@
-// Values that many objects have in common, such as the fields that all Pods of one shape own: frozen, their text made once.
+// Interns values that many objects share, such as the managed fields of similar Pods. They are
+// frozen and serialized only once.
 import { stringifyJson } from './json.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
-/** By identity: a copy of such a value is like any other. */
+/** Keyed by identity, so a copy of an interned value is not interned. */
 const texts = new WeakMap<JsonObject, string>();
 
 export function shareJson(value: JsonObject): void {
@@ -10,7 +11,9 @@ export function shareJson(value: JsonObject): void {
   texts.set(value, stringifyJson(value));
 }
 
-/** Whoever changes it all the same fails, instead of changing it for everybody. */
+/**
+ * Deep-freezes a value, so that mutating it throws instead of affecting every object sharing it.
+ */
 export function freezeJson(value: JsonObject | Json[]): void {
   Object.freeze(value);
   for (const member of Object.values<Json | undefined>(value))
@@ -18,5 +21,5 @@ export function freezeJson(value: JsonObject | Json[]): void {
       freezeJson(member);
 }
 
-/** Undefined: not shared. */
+/** Returns the cached JSON of an interned value, or undefined for any other value. */
 export const sharedText = (value: JsonObject): string | undefined => texts.get(value);

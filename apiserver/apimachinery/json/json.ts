@@ -1,5 +1,5 @@
-// JSON in and out. Nothing is lost on the way: integers beyond 2^53 are bigint, `__proto__` is a key like any
-// other, nesting is bounded. parseJson takes the engine's parser whenever that one cannot lose anything.
+// Lossless JSON parsing and serialization: integers beyond 2^53 are bigint, `__proto__` is an
+// ordinary key, and nesting is bounded. parseJson uses JSON.parse whenever that is lossless.
 import { endOfString } from './escape.js';
 import { setKey } from './keys.js';
 import { JsonParser, type WholeFloat } from './parser.js';
@@ -11,22 +11,22 @@ export { integerFromText } from './number.js';
 export type { WholeFloat } from './parser.js';
 export { JsonSyntaxError } from './syntax-error.js';
 
-/** Deeper documents are refused: a limit far above any manifest and far below the call stack's. */
+/** Deeper documents are rejected. The limit is far above any manifest and far below the stack's. */
 export const jsonDepthMax = 1000;
 
-/** metadata, managedFields, an entry, fieldsV1: so much deeper than an object its owned fields may lie. */
+/** managedFields nest four levels deeper: metadata, managedFields, the entry and fieldsV1. */
 export const ownedDepthMax = jsonDepthMax + 4;
 
 export interface ParseOptions {
   readonly depthMax?: number;
-  /** Called for repeated keys, the first 1000 times, with its full path (`spec.containers[0].name`). The last value wins. */
+  /** Called with the path of each of the first 1,000 duplicate keys. The last value wins. */
   readonly onDuplicate?: (path: string) => void;
   /** Receives the first 1,000 numbers like `45.0`, which the result cannot tell from integers. */
   readonly wholeFloats?: WholeFloat[];
 }
 
-// What JSON.parse would lose: digits beyond a double's, half surrogate pairs, exponents that overflow. An exponent ends its number:
-// `e123` also stands in every fifth uid.
+// Matches input that JSON.parse would corrupt: too many digits for a double, lone surrogates and
+// overflowing exponents. An exponent must end its number, because one in five UIDs has `e123`.
 const lossy = /\d{16}|\\u[dD][89a-fA-F]|\d[eE]\+?\d{3,}(?:[\s,\]}]|$)/;
 
 /** Throws JsonSyntaxError. */
@@ -36,23 +36,23 @@ export function parseJson(text: string, options: ParseOptions = {}): Json {
   const isPlain = onDuplicate === undefined && wholeFloats === undefined;
   if (isPlain && !lossy.test(text) && isShallow(text, depthMax)) {
     try {
-      // JSON.parse is declared to return any.
+      // Safe because JSON.parse returns only JSON values.
       return JSON.parse(text) as Json;
     } catch {
-      // Parsed again below for an error in the expected words.
+      // Fall through to JsonParser, which produces Go's error message.
     }
   }
   return new JsonParser(text, depthMax, onDuplicate, wholeFloats).parse();
 }
 
 /**
- * What this server printed itself, an object with its managedFields: it must stay readable, so the limit for what
- * clients send does not apply.
+ * Parses JSON that this server serialized, including managedFields. Stored objects must stay
+ * readable, so the depth limit is higher than for client input.
  */
 export const parseOwnJson = (text: string): Json =>
   parseJson(text, { depthMax: 2 * ownedDepthMax });
 
-/** Few opening brackets cannot be too deep; of many the depth is counted, as every owned field has a pair. */
+/** Counts opening brackets as a fast path. managedFields has many, so depth is then measured. */
 const isShallow = (text: string, depthMax: number): boolean =>
   (hasAtMost(text, '{', depthMax >> 1) && hasAtMost(text, '[', depthMax >> 1)) ||
   isWithin(text, depthMax);
@@ -64,7 +64,7 @@ function hasAtMost(text: string, bracket: string, max: number): boolean {
   return true;
 }
 
-/** Exact for JSON; of what is none the parser speaks. */
+/** Exact for valid JSON. Invalid input is left for the parser to report. */
 function isWithin(text: string, depthMax: number): boolean {
   let depth = 0;
   for (let at = 0; at < text.length; at++) {
@@ -123,8 +123,9 @@ export function cloneJson(value: Json): Json {
 }
 
 /**
- * What a program made, as JSON of its own: dates are text, undefined members are left out, as JSON.stringify has it.
- * Throws JsonSyntaxError when it is deeper than a document may be, or a circle.
+ * Converts a JavaScript value to a JSON copy as JSON.stringify would: dates become strings and
+ * undefined properties are omitted.
+ * @throws JsonSyntaxError if the value is circular or nested too deeply.
  */
 export function toJson(value: unknown, depth = 0): Json {
   if (typeof value === 'number') return Number.isFinite(value) ? value : null;
@@ -163,7 +164,7 @@ const isSameNumber = (a: Json | undefined, b: Json | undefined): boolean =>
   (typeof a === 'bigint' && typeof b === 'number' && Number.isInteger(b) && BigInt(b) === a) ||
   (typeof b === 'bigint' && typeof a === 'number' && isSameNumber(b, a));
 
-/** What a plain read gives for `constructor` or `__proto__` is no member. */
+/** Reads an own property, ignoring inherited ones such as `constructor` and `__proto__`. */
 export const ownValue = <Value>(
   object: Readonly<Record<string, Value>>,
   key: string,

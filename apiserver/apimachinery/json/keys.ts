@@ -1,4 +1,4 @@
-// Keys of JSON objects: written as own properties whatever they are called, and told with the way to them.
+// Helpers for setting JSON object keys safely and for formatting field paths.
 import type { Json, JsonObject } from '../kube-object.js';
 
 /** Writes an own property whatever its name: plain assignment of `__proto__` would change the prototype. */
@@ -15,7 +15,7 @@ export function setKey(target: JsonObject, key: string, value: Json): void {
   }
 }
 
-/** `spec.containers[0].image`: keys joined by dots whatever they are, as the real strict decoder prints them. */
+/** Formats a path as the strict decoder does, without escaping keys: `spec.containers[0].image`. */
 export function keyPath(parts: readonly (string | number)[]): string {
   let path = '';
   for (const part of parts) {

@@ -1,4 +1,5 @@
-// What came in a long answer of somebody else: to find out how large such an object is takes as long as a step of work on it.
+// Marks values parsed from a large external response. Measuring such a value later would take as
+// long as one step of incremental work on it.
 import type { Json } from '../kube-object.js';
 
 const fromLongAnswers = new WeakSet<object>();

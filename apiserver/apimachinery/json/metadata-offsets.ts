@@ -1,5 +1,5 @@
-// Where an object's metadata lies in its finished bytes, found without parsing: metadata informers and tables
-// need no more of most objects, and managed fields are half of many. Reads our own JSON, which has no blanks.
+// Locates metadata in a serialized object without parsing it. Metadata informers and tables often
+// need nothing else, and managedFields can be half the object. The JSON must have no whitespace.
 
 const openBrace = 0x7b;
 const closeBrace = 0x7d;
@@ -24,7 +24,7 @@ export interface MetadataSpans {
   readonly managedFields: Span | undefined;
 }
 
-/** Reads no further than the metadata, and that once. */
+/** Scans once and stops at the end of the metadata. */
 export function metadataSpans(json: Uint8Array): MetadataSpans {
   let at = 1;
   while (json[at] === quoteMark) {
@@ -35,7 +35,7 @@ export function metadataSpans(json: Uint8Array): MetadataSpans {
   throw new Error('object without metadata');
 }
 
-/** `start`: the opening brace of the metadata. */
+/** `start` is the offset of the metadata's opening brace. */
 function spansIn(json: Uint8Array, start: number): MetadataSpans {
   let managedFields: Span | undefined;
   let at = start + 1;
@@ -50,14 +50,14 @@ function spansIn(json: Uint8Array, start: number): MetadataSpans {
 }
 
 /**
- * The object's text with its managed fields left out (`[]`): they are what takes longest to parse, and columns
- * and field selectors do not look at them.
+ * Returns the object's JSON with managedFields replaced by `[]`. They are the slowest part to
+ * parse, and table columns and field selectors do not use them.
  */
 export function textWithoutManagedFields(json: Uint8Array, spans = metadataSpans(json)): string {
   return textWithout(json, [0, json.length], spans.managedFields);
 }
 
-/** The metadata's text alone, likewise. */
+/** Returns the metadata's JSON with managedFields replaced by `[]`. */
 export function metadataText(json: Uint8Array): string {
   const { metadata, managedFields } = metadataSpans(json);
   return textWithout(json, metadata, managedFields);
@@ -77,7 +77,7 @@ function isKey(json: Uint8Array, start: number, end: number, key: Uint8Array): b
 
 function skipString(json: Uint8Array, start: number): number {
   let at = start + 1;
-  // The bound is for bytes cut off in the middle: there is no end to find.
+  // The length check ends the loop on truncated input.
   while (at < json.length && json[at] !== quoteMark) at += json[at] === backslash ? 2 : 1;
   return at + 1;
 }

@@ -1,9 +1,11 @@
-// Integers of JSON: exact as far as 64 bits go.
+// Parses JSON integers exactly, up to 64 bits.
 
 const int64Min = -(2n ** 63n);
 const uint64Max = 2n ** 64n - 1n;
 
-/** Worth of an integer literal: number while exact, bigint while 64 bits hold it, else a double as Go's. */
+/**
+ * Returns a number if that is exact, a bigint if it fits in 64 bits, or else a double, as in Go.
+ */
 export function integerFromText(text: string): number | bigint {
   const value = Number(text);
   // 20 digits and a sign hold every 64-bit integer.

@@ -1,17 +1,18 @@
-// JsonParser: a strict JSON reader that loses nothing. Unlike JSON.parse it keeps integers beyond 2^53 (as
-// bigint), bounds nesting, reports repeated keys with their full path, and words its errors as Go's decoder.
-// json.ts decides when it is needed. The hot paths are methods of one class; what is rare is in json-*.ts.
+// A strict, lossless JSON parser. Unlike JSON.parse, it keeps integers beyond 2^53 as bigint,
+// bounds nesting, reports duplicate keys with their paths, and uses Go's error messages.
 import { endOfHexDigits, endOfString, escapedString, shortEscapes } from './escape.js';
 import { keyPath, setKey } from './keys.js';
 import { integerFromText } from './number.js';
 import { JsonSyntaxError, unexpectedCharacter, unexpectedEnd } from './syntax-error.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
-/** More are not told, and none after so much text: each path may be as long as the body. */
+/**
+ * Duplicates are limited in count and total length, because one path can be as long as the body.
+ */
 const duplicatesMax = 1_000;
 const toldLengthMax = 64 * 1024;
 
-/** A body may be megabytes of blanks: the engine goes over many of them ten times as fast as a loop here. */
+/** A regular expression skips long runs of whitespace ten times faster than a loop. */
 const blanks = /[ \n\r\t]*/y;
 const fewBlanks = 100;
 
@@ -110,7 +111,7 @@ export class JsonParser {
     this.#space();
     if (this.#text.charCodeAt(this.#at) === 0x5d) return this.#leave([]);
     this.#path[this.#depth - 1] = 0;
-    // An empty list gets room for 17 values with its first: of 400,000 lists of one that is much to clean up.
+    // A first push() allocates 17 slots, which is much garbage for 400,000 one-element arrays.
     const array: Json[] = [this.#value()];
     for (;;) {
       this.#space();
@@ -152,7 +153,9 @@ export class JsonParser {
     throw unexpectedEnd(this.#text);
   }
 
-  /** From its first escape on: the engine has said that something is wrong, but not in the expected words. */
+  /**
+   * Rescans a string that JSON.parse rejected, from its first escape, to throw Go's error message.
+   */
   #refuseString(): never {
     const text = this.#text;
     for (; this.#at < text.length; this.#at++) {

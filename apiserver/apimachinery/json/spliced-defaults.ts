@@ -1,33 +1,37 @@
-// JsonGaps: members that an object lacks although their text is known. They are printed in their places, and neither copied into
-// each object nor printed anew for each: a definition's defaults may be half a megabyte, its objects a hundred bytes.
+// Splices pre-serialized defaults into an object's JSON, instead of copying and serializing them
+// for each object. A CRD's defaults can be 500 KB while its objects are 100 bytes.
 import { stringifyJson } from './json.js';
 import type { Json, JsonObject } from '../kube-object.js';
 
 const encoder = new TextEncoder();
 
-/** What takes the place of a copy, where an object is only to be printed, or only to be read: then all share the value. */
+/** Avoids copying defaults: splice them when only serializing, or share them when only reading. */
 export type InsteadOfCopies = JsonGaps | 'shared';
 
 export class JsonGaps {
-  /** How many there are. */
+  /** The number of spliced fields. */
   count = 0;
   readonly #texts = new Map<object, Map<string, Uint8Array>>();
-  /** What has a gap, or something below it has: all else is printed in one go. */
+  /**
+   * The containers that have a spliced field at any depth. Other values are serialized in one call.
+   */
   readonly #above = new Set<object>();
 
-  /** `object` has a null there, which keeps the place. */
+  /**
+   * Registers the JSON of a field. `object` holds a null placeholder that preserves field order.
+   */
   put(object: JsonObject, name: string, text: Uint8Array): void {
     const texts = this.#texts.get(object) ?? new Map<string, Uint8Array>();
     this.#texts.set(object, texts.set(name, text));
     this.count += 1;
   }
 
-  /** Whoever walks down tells it of each object and list below which there are some. */
+  /** Must be called for each object and array that contains a spliced field at any depth. */
   isBelow(value: object): void {
     this.#above.add(value);
   }
 
-  /** Its JSON. `source`: whose gaps are meant, where `value` is a copy. */
+  /** Serializes `value`. If it is a copy, `source` is the object whose fields were registered. */
   print(value: JsonObject, source = value): Uint8Array {
     const pieces: Uint8Array[] = [];
     let text = '';

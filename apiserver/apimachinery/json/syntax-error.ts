@@ -1,4 +1,4 @@
-// JsonSyntaxError: what is wrong with a JSON text and where, worded as Go's encoding/json does.
+// JSON syntax errors, with the messages of Go's encoding/json.
 
 export class JsonSyntaxError extends Error {
   /** UTF-16 index into the text. */
@@ -14,7 +14,7 @@ export class JsonSyntaxError extends Error {
 export const unexpectedEnd = (text: string): JsonSyntaxError =>
   new JsonSyntaxError('unexpected end of JSON input', text.length);
 
-/** Of the character at `at`, or of the end of the text. */
+/** Returns the error for the character at `at`, or for an unexpected end of input. */
 export function unexpectedCharacter(text: string, at: number, where: string): JsonSyntaxError {
   const code = text.codePointAt(at);
   if (code === undefined) return unexpectedEnd(text);

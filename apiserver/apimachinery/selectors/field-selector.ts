@@ -1,5 +1,5 @@
-// Field selectors in a URL: `metadata.name=a,spec.nodeName!=b`. They know no blanks and no lists; a backslash in a value
-// stands before a character that would end it. Texts are kube-apiserver's.
+// Parses field selectors such as `metadata.name=a,spec.nodeName!=b`. There is no whitespace or set
+// syntax, and a backslash escapes delimiters in values. Errors match kube-apiserver's.
 import { badRequest } from '../api-error.js';
 import { compareText } from '../utf8-compare.js';
 import { matcherOf } from './label-matcher.js';
@@ -18,18 +18,18 @@ export interface FieldSelector {
   readonly empty: boolean;
 }
 
-/** Between commas, but for those behind a backslash. */
+/** Matches the terms between unescaped commas. */
 const terms = /(?:[^\\,]|\\[^]?)+/g;
 
-/** Throws 400. Which fields there are is the caller's to check. */
+/** Throws 400 for invalid syntax. The caller must check that the fields are supported. */
 export function parseFieldSelector(text: string): FieldSelector {
   if (text.length > selectorCharactersMax)
     throw badRequest(`invalid selector: longer than ${selectorCharactersMax} characters`);
-  // Sorted, as kube-apiserver has them: so it tells of the same one where several are wrong.
+  // Sort as kube-apiserver does, so that the same error is reported when several terms are invalid.
   const requirements = (text.match(terms) ?? [])
     .sort(compareText)
     .map((term) => readTerm(term, text))
-    // A lone `=` counts for nothing, like nothing between two commas.
+    // A lone `=` is ignored, like an empty term.
     .filter(({ path, value }) => path !== '' || value !== '');
   const absent = Object.fromEntries(requirements.map(({ path }) => [path, '']));
   const matches = matcherOf(

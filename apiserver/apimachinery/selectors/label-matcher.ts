@@ -1,5 +1,5 @@
-// What a selector asks of each key, however often it names the key: an object is matched in the time its labels take,
-// or the keys of the selector, whichever are fewer.
+// Compiles a selector into one rule per key, so that matching takes time proportional to the number
+// of labels or of distinct keys, whichever is smaller.
 import type { LabelRequirement } from './label-selector-parser.js';
 
 type Texts = Readonly<Record<string, string>>;
@@ -7,14 +7,14 @@ type Texts = Readonly<Record<string, string>>;
 interface Rule {
   isRequired: boolean;
   isForbidden: boolean;
-  /** Undefined: any value will do. */
+  /** Undefined if any value is accepted. */
   accepted: ReadonlySet<string> | undefined;
   readonly refused: Set<string>;
   above: bigint | undefined;
   below: bigint | undefined;
 }
 
-/** Up to so many rules are looked up in the labels, beyond it is the other way round. */
+/** Up to this many rules, the matcher iterates over the rules; beyond it, over the labels. */
 const fewRules = 8;
 
 export function matcherOf(requirements: readonly LabelRequirement[]): (labels: Texts) => boolean {

@@ -1,5 +1,5 @@
-// Label selectors in a URL (`app=web,tier in (a,b),!old`), read word by word. The table `states` is the grammar: what may
-// come next, where it leads, and what is said of anything else. Texts are kube-apiserver's.
+// Parses label selectors such as `app=web,tier in (a,b),!old` with a state machine. `states` lists
+// each state's transitions and its error message, which matches kube-apiserver's.
 import { badRequest, quote } from '../api-error.js';
 import { violationsMax } from '../validation/field-error.js';
 import { isLabelValue, isQualifiedName } from '../validation/names.js';
@@ -9,11 +9,11 @@ export type LabelOperator = '=' | '!=' | 'in' | 'notin' | 'exists' | '!' | 'gt' 
 export interface LabelRequirement {
   readonly key: string;
   readonly operator: LabelOperator;
-  /** Each once, sorted. */
+  /** Sorted, without duplicates. */
   readonly values: readonly string[];
 }
 
-/** Of a label or a field selector. */
+/** The maximum length of a label or field selector. */
 export const selectorCharactersMax = 64 * 1024;
 
 const operators = {
@@ -32,9 +32,9 @@ type StateName = keyof typeof states;
 
 interface State {
   readonly next: Readonly<Partial<Record<Sign, StateName>>>;
-  /** What else is told; the word that stands there takes the place of `$`. */
+  /** The error message for any other token, which replaces `$`. */
   readonly expected: string;
-  /** Whatever comes, a value is read here: the word, or an empty one. */
+  /** Whether this state reads a value: the identifier, or an empty string for any other token. */
   readonly isValue?: boolean;
 }
 
@@ -76,7 +76,7 @@ const states = {
     expected: `${unparsed} expected: ',', or identifier`,
     isValue: true,
   },
-  // `(x,)` and `(x,,,)` are lists, `(x,,)` is none.
+  // `(x,)` and `(x,,,)` are valid, but `(x,,)` is not.
   secondComma: {
     next: { word: 'item', ',': 'nextItem' },
     expected: `${unparsed} expected: ',', or identifier`,
@@ -88,7 +88,7 @@ const states = {
   },
 } as const;
 
-/** What is no blank: an operator, a bracket, a comma or a word. */
+/** Matches an operator, a parenthesis, a comma or an identifier. */
 const tokens = /[=!]=|[=!<>(),]|[^ \t\r\n\0=!<>(),]+/g;
 
 interface Draft {
@@ -97,7 +97,7 @@ interface Draft {
   readonly values: Set<string>;
 }
 
-/** Throws 400 for the first thing from the left that is wrong. */
+/** Throws 400 for the leftmost error. */
 export function parseRequirements(text: string): LabelRequirement[] {
   if (text.length > selectorCharactersMax)
     throw badRequest(`label selector is longer than ${selectorCharactersMax} characters`);
@@ -126,7 +126,7 @@ const marks = ['!', '(', ')', ','] as const;
 
 function signOf(found: string, isOperatorDue: boolean): Sign {
   if (found === '') return 'end';
-  // `in` and `notin` are words like any other where no operator is due.
+  // `in` and `notin` are ordinary identifiers where no operator is expected.
   if (isOperator(found) && (isOperatorDue || !found.endsWith('in'))) return found;
   return marks.find((mark) => mark === found) ?? 'word';
 }

@@ -1,11 +1,14 @@
-// Label selectors: from the text of a query (`app=web,tier in (a,b)`, read by label-selector-parser.ts) or a LabelSelector object
-// to one `matches`. Field selectors are in field-selector.ts.
+// Builds label matchers from a query string or a LabelSelector object, and validates the latter.
 import { ownValue } from '../json/json.js';
 import { required, invalid, violationsMax, type FieldError } from '../validation/field-error.js';
 import { isJsonObject, type Json } from '../kube-object.js';
 import { matcherOf } from './label-matcher.js';
 import { isLabelValue, isQualifiedName } from '../validation/names.js';
-import { parseRequirements, type LabelOperator, type LabelRequirement } from './label-selector-parser.js';
+import {
+  parseRequirements,
+  type LabelOperator,
+  type LabelRequirement,
+} from './label-selector-parser.js';
 
 export type { LabelOperator, LabelRequirement } from './label-selector-parser.js';
 
@@ -13,7 +16,7 @@ type Labels = Readonly<Record<string, string>> | undefined;
 
 export interface LabelSelector {
   matches(labels: Labels): boolean;
-  /** True: matches everything. */
+  /** Whether the selector matches everything. */
   readonly empty: boolean;
   /** As `status.selector` of a Scale prints it: `app=web,tier in (a,b)`, sorted by key. */
   readonly text: string;
@@ -61,7 +64,7 @@ export function labelSelectorFrom(selector: Json | undefined): LabelSelector {
 const textsOf = (values: Json | undefined): string[] =>
   Array.isArray(values) ? values.filter((value) => typeof value === 'string') : [];
 
-/** What is wrong with a LabelSelector field at `field`. */
+/** Validates the LabelSelector at the path `field`. */
 export function validateLabelSelector(selector: Json | undefined, field: string): FieldError[] {
   if (!isJsonObject(selector)) return [];
   const errors: FieldError[] = [];
@@ -84,7 +87,7 @@ export function validateLabelSelector(selector: Json | undefined, field: string)
   return errors;
 }
 
-/** One of `matchExpressions`: a key, an operator and values. */
+/** Validates one entry of `matchExpressions`. */
 export function validateRequirement(expression: Json, field: string): FieldError[] {
   if (!isJsonObject(expression)) return [];
   const { key, operator, values } = expression;

@@ -1,4 +1,4 @@
-// FieldError: one violated field, worded as apimachinery's field.Error; `invalid` joins them into a 422.
+// Field validation errors, worded like apimachinery's field.Error, and the 422 that lists them.
 import { ApiError, errorCharactersMax, quote, type StatusCause } from '../api-error.js';
 import type { Json } from '../kube-object.js';
 
@@ -19,7 +19,7 @@ export interface FieldError {
   readonly message: string;
 }
 
-/** One object is not told of more; whoever looks for them may stop there. */
+/** The maximum number of errors reported for one object. Validators may stop at this count. */
 export const violationsMax = 1_000;
 
 export const cutShort: FieldError = {
@@ -28,7 +28,7 @@ export const cutShort: FieldError = {
   message: `Too many: must have at most ${violationsMax} violations; the others are not listed`,
 };
 
-/** A value, or a list of supported ones, is shown so far: a thousand violations may show the same megabyte. */
+/** Values are truncated to this length, because 1,000 errors may each quote the same megabyte. */
 const shownCharactersMax = 4_096;
 
 /** How Go prints the bad value inside a message: strings quoted, objects as JSON. */
@@ -45,14 +45,14 @@ export function showValue(value: Json | undefined): string {
   return parts.join('') + (room.left < 0 ? '...' : '');
 }
 
-/** Go's JSON can stand in HTML. */
+/** Quotes a string with HTML characters escaped, as Go's encoding/json does. */
 const goText = (text: string): string =>
   JSON.stringify(text).replace(
     /[<>&\u2028\u2029]/g,
     (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-/** JSON, ended as soon as the room is used up, however much of the value is left. */
+/** Writes JSON until the character budget is exhausted. */
 function showJson(value: Json, parts: string[], room: { left: number }): void {
   const write = (text: string): void => {
     parts.push(text);
@@ -83,7 +83,7 @@ function showJson(value: Json, parts: string[], room: { left: number }): void {
   }
 }
 
-/** `"a", "b"`, as the end of `supported values: `. */
+/** Formats the list that follows `supported values: `. */
 export function showSupported(values: readonly string[]): string {
   let shown = '';
   for (const value of values) {
@@ -114,14 +114,14 @@ export const internalFault = (field: string, detail: string): FieldError => ({
   message: `Internal error: ${detail}`,
 });
 
-/** Of an object or a list that is not shown. */
+/** An Invalid error that omits the value, for objects and lists. */
 export const invalidWhole = (field: string, detail: string): FieldError => ({
   reason: 'FieldValueInvalid',
   field,
   message: withDetail('Invalid value', detail),
 });
 
-/** `supported` is shown in its own order. */
+/** Lists the supported values in the order provided. */
 export const unsupported = (
   field: string,
   value: Json | undefined,
@@ -135,7 +135,7 @@ export const unsupported = (
   ),
 });
 
-/** As most of upstream's lists: sorted. */
+/** Lists the supported values in sorted order, as most upstream messages do. */
 export const notSupported = (
   field: string,
   value: Json | undefined,
@@ -179,8 +179,8 @@ export const tooMany = (field: string, actual: number, max: number): FieldError 
 });
 
 /**
- * The schema's checks and a kind's own may find the same fault. Equal errors count once; of two that call a field
- * required, or its value unsupported, the later stays: the kind's own knows the better words.
+ * Removes duplicates, since schema and kind-specific validation may report the same error. Of two
+ * Required or NotSupported errors for a field, the later, kind-specific one is kept.
  */
 export function withoutRepeats(errors: readonly FieldError[]): FieldError[] {
   const kept = new Map<string, FieldError>();
@@ -193,7 +193,7 @@ export function withoutRepeats(errors: readonly FieldError[]): FieldError[] {
   return [...kept.values()];
 }
 
-/** As many as one answer has room for, and a last one that says so when it is not all. */
+/** Truncates the errors to the response limits, appending a marker if any were dropped. */
 function listed(errors: readonly FieldError[]): readonly FieldError[] {
   let characters = 0;
   const end = errors.findIndex(({ field, message }, index) => {
