@@ -1,4 +1,5 @@
-// The cases of the CEL specification, and what cel-go says of mistakes in expressions (package @bufbuild/cel-spec).
+// Runs the CEL conformance suite and compares error messages with cel-go's. The cases come from the
+// @bufbuild/cel-spec package.
 import { tests as checking } from '@bufbuild/cel-spec/testdata/checking.js';
 import { tests as conformance } from '@bufbuild/cel-spec/testdata/conformance.js';
 import { tests as parsing } from '@bufbuild/cel-spec/testdata/parsing.js';
@@ -58,19 +59,19 @@ interface Told {
 
 const casesOf = (suite: Suite, path: string): readonly Told[] => [
   ...(suite.tests ?? []).map(({ original, error, type }) => {
-    const written = original as Case; // as: the package's own form
+    const written = original as Case; // Safe because the package uses this format.
     return { label: `${path}/${written.name ?? written.expr}`, original: written, error, type };
   }),
   ...(suite.suites ?? []).flatMap((inner) => casesOf(inner, `${path}/${inner.name}`)),
 ];
 
-/** What Kubernetes does not enable: protocol buffers, and extensions that it leaves out. */
+/** Suites for features that Kubernetes does not enable: protocol buffers and some extensions. */
 const notEnabled = new Set([
   ...['proto2', 'proto2_ext', 'proto3', 'dynamic', 'wrappers', 'enums'],
   ...['math_ext', 'encoders_ext', 'bindings_ext', 'block_ext'],
 ]);
 
-/** Why each is another way here. */
+/** Skipped cases, each with the reason why the behavior differs here. */
 const exceptions: Readonly<Record<string, string>> = {
   'fields/qualified_identifier_resolution/qualified_identifier_resolution_unchecked':
     'expressions are always checked, which finds names with dots',
@@ -83,7 +84,10 @@ const exceptions: Readonly<Record<string, string>> = {
     'cel-go finds no field in a number, as Kubernetes sets it up',
 };
 
-/** Kubernetes has version 2 of the functions of texts: numbers as in English, lists and maps as expressions write them. */
+/**
+ * Kubernetes uses version 2 of the strings extension, which formats numbers in the English locale
+ * and lists and maps as CEL literals.
+ */
 const otherFormats =
   /^string_ext\/format\/(?:.*(?:scientific|infinity|NaN|(?:list|map)s? )|dyntype support for (?:list|map)s$)/;
 
@@ -125,7 +129,7 @@ const resultOf = (evaluation: Resumable): ReturnType<Resumable['run']>['result']
     }
 };
 
-/** What the expression comes to; a text: a mistake in it. */
+/** Compiles a case. Returns its type and a function that runs it, or the compile error. */
 function evaluate(told: Case) {
   const environment = environmentOf(told);
   const source = new Source(told.expr);
@@ -165,9 +169,10 @@ function problemOf(told: Case): string | undefined {
   return areNaN || equal(result, wanted) ? undefined : 'another value';
 }
 
-const suites = (conformance as unknown as Suite).suites ?? []; // as: the package's own form
+// Safe because the package uses this format.
+const suites = (conformance as unknown as Suite).suites ?? [];
 
-describe('the CEL specification', () => {
+describe('CEL conformance suite', () => {
   it.each(
     suites.filter(({ name }) => !notEnabled.has(name)).map((suite) => [suite.name, suite] as const),
   )('%s', (name, suite) => {
@@ -190,20 +195,21 @@ describe('the CEL specification', () => {
   });
 });
 
-/** The first mistake: what follows one that cannot be skipped is told only by a parser that goes on. */
+/** Returns the first error. Later ones are only reported by a parser with error recovery. */
 const first = (text: string): string => text.trim().split('\nERROR')[0] ?? '';
 
-const told = (suite: unknown): readonly Told[] => casesOf(suite as Suite, ''); // as: the package's own form
+// Safe because the package uses this format.
+const told = (suite: unknown): readonly Told[] => casesOf(suite as Suite, '');
 
-describe("mistakes have cel-go's words", () => {
+describe('error messages match cel-go', () => {
   const isOurs = ({ original, error = '' }: Told): boolean =>
     !aboutMessages.test(JSON.stringify(original)) &&
-    // Kubernetes enables optional values, quoted names, and comparisons of numbers of different types.
+    // Kubernetes enables optional values, quoted identifiers and cross-type numeric comparisons.
     !/unsupported syntax|recursion|lookahead|recovery|_[<>]=?_' applied to '\((?:int|uint|double), /.test(
       error,
     );
 
-  it('where an expression cannot be read', () => {
+  it('for syntax errors', () => {
     const syntax = told(parsing).filter(
       (each) => isOurs(each) && each.error?.startsWith('ERROR: :') === true,
     );
@@ -212,12 +218,13 @@ describe("mistakes have cel-go's words", () => {
       const parsed = parse(source);
       return 'mistakes' in parsed && first(source.show(parsed.mistakes, '')) === first(error);
     });
-    // ANTLR's lists of what may follow differ from place to place; these are not told apart here.
+    // ANTLR's expected-token lists vary with the parser state, which this parser does not
+    // reproduce.
     expect(syntax.length - same.length).toBeLessThanOrEqual(10);
     expect(same.length).toBeGreaterThan(25);
   });
 
-  it('where types do not fit', () => {
+  it('for type errors', () => {
     const problems = told(checking).flatMap((each) => {
       const { original, error } = each;
       if (error === undefined || !isOurs(each)) return [];

@@ -1,4 +1,4 @@
-// Kubernetes' own functions, budgets and estimates.
+// Tests the Kubernetes CEL environment: library functions, cost limits and cost estimates.
 import { describe, expect, it } from '@jest/globals';
 import assert from 'node:assert/strict';
 import {
@@ -65,11 +65,11 @@ it.each([
   ['1.2.18446744073709551615', true],
   ['1.2.18446744073709551616', false],
   ['1.2.3-rc.18446744073709551616', false],
-])('semver: %s has numbers of 64 bits: %s', (text, isFine) => {
+])('semver components must fit in 64 bits: isSemver(%s) is %s', (text, isFine) => {
   expect(run(`isSemver('${text}')`)).toBe(isFine);
 });
 
-describe('a version written loosely', () => {
+describe('semver with normalization', () => {
   it.each([
     ['v1', '1.0.0'],
     ['1', '1.0.0'],
@@ -78,19 +78,19 @@ describe('a version written loosely', () => {
     ['000', '0.0.0'],
     ['1.2.00-a', '1.2.0-a'],
     ['1.2.3-rc.1+b.5', '1.2.3-rc.1+b.5'],
-  ])('%s is %s', (loose, exact) => {
+  ])('normalizes %s to %s', (loose, exact) => {
     expect(run(`semver('${loose}', true) == semver('${exact}')`)).toBe(true);
   });
 
   it.each('1.2-rc 1-rc 1.2+b 1.2.3-01 1.2.3.4 1. 1..2 1.2. vv1 V1 v'.split(' ').concat(''))(
-    '%j is none',
+    'rejects %j',
     (text) => {
       expect(run(`isSemver('${text}', true)`)).toBe(false);
     },
   );
 });
 
-describe('mistakes in an expression', () => {
+describe('compile errors', () => {
   it.each([
     [`duration('x')`, 'invalid duration argument'],
     ['(1', "missing ')' at '<EOF>'"],
@@ -121,13 +121,13 @@ describe('mistakes in an expression', () => {
 });
 
 it.each(['uint(1 - 2)', '1 / 0', 'size(dyn({1: 1, 1: 2}))', `ip('x')`])(
-  '%s fails when it is run, not before',
+  '%s compiles but fails at run time',
   (text) => {
     expect(run(text)).toBeInstanceOf(Failure);
   },
 );
 
-describe('a hostile expression ends by its budget', () => {
+describe('the cost limit stops an expensive expression', () => {
   const items = `[${'0,'.repeat(200)}]`;
   it.each([
     `${items}.all(a, ${items}.all(b, ${items}.all(c, a == c)))`,
@@ -143,18 +143,21 @@ describe('a hostile expression ends by its budget', () => {
   it.each([
     ['a', '.*b|a', 50_000],
     ['a', 'a', 99_000],
-  ])('%s found by %s in %i of them', (part, pattern, count) => {
-    const twice = `self.findAll('${pattern}').size() == ${2 * count}`;
-    const program = compile(twice, { variables: { self: types.string } });
-    const outcome = finish(program, { self: part.repeat(2 * count) });
-    const result = outcome === 'over budget' ? outcome : outcome.result;
-    expect(result).toEqual(new Failure('regular expression is too expensive for this input'));
-    const some = `'${part.repeat(100)}'.findAll('${pattern}').size() == 100`;
-    expect(run(some)).toBe(true);
-  });
+  ])(
+    'findAll over repeated %s with pattern %s fails as too expensive (2 x %i matches)',
+    (part, pattern, count) => {
+      const twice = `self.findAll('${pattern}').size() == ${2 * count}`;
+      const program = compile(twice, { variables: { self: types.string } });
+      const outcome = finish(program, { self: part.repeat(2 * count) });
+      const result = outcome === 'over budget' ? outcome : outcome.result;
+      expect(result).toEqual(new Failure('regular expression is too expensive for this input'));
+      const some = `'${part.repeat(100)}'.findAll('${pattern}').size() == 100`;
+      expect(run(some)).toBe(true);
+    },
+  );
 });
 
-/** What Kubernetes' own environment answers. */
+/** The expected values come from the Kubernetes CEL environment. */
 describe('format()', () => {
   it.each([
     [`'%.2f %f'.format([1234567.891, -1.5])`, '1,234,567.89 -1.500000'],
@@ -177,7 +180,7 @@ it.each([
   expect(run(text)).toBe(shown);
 });
 
-it('costs what it costs in Kubernetes', () => {
+it('reports the same runtime cost as Kubernetes', () => {
   const costs = [
     ['[1, 2, 3].exists_one(x, x == 1)', 10],
     [`['a', 'b'].all(x, x in ['a', 'b'])`, 9],
@@ -198,7 +201,7 @@ it.each([
   ['lists.range(300).all(x, lists.range(90).exists(y, y == 89))', 193_812],
   ['lists.range(9000).transformMap(i, v, v + 1).size() == 9000', 54_014],
   [`lists.range(20000).filter(x, x % 2 == 0).map(x, string(x)).join('').size() == 44445`, 358_904],
-])('%s takes several turns, and costs what it does in one', (text, cost) => {
+])('%s yields during evaluation without changing its cost', (text, cost) => {
   const steps = evaluate(compile(text, { variables: {} }).begin({}));
   let turns = 1;
   let step = steps.next();
@@ -207,7 +210,7 @@ it.each([
   expect(step.value).toEqual({ result: true, cost });
 });
 
-it('finds long parts of long texts in as many steps as both are long', () => {
+it('searches for a long substring in linear time', () => {
   const part = `${'x'.repeat(2000)}y${'x'.repeat(300)}`;
   const value = { a: `${'x'.repeat(200_000)}${part}${'x'.repeat(200_000)}`, part };
   const text = `[self.a.indexOf(self.part), self.a.lastIndexOf(self.part), self.a.split(self.part).size()] == [200000, 200000, 2]`;
@@ -218,7 +221,7 @@ it('finds long parts of long texts in as many steps as both are long', () => {
   expect(finish(asked, { self: valueOf(shorter) })).toMatchObject({ result: true });
 });
 
-it('lists the members of a large map once, however often it is asked for', () => {
+it('enumerates the keys of a large map only once', () => {
   let lists = 0;
   const large = Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`k${index}`, '']));
   const counted = new Proxy(large, {
@@ -233,7 +236,7 @@ it('lists the members of a large map once, however often it is asked for', () =>
   expect(lists).toBe(1);
 });
 
-it('compares objects by what they have, not by what their type could have', () => {
+it('compares objects by the fields that are set, without iterating over the schema', () => {
   const integer: SchemaNode = { type: 'integer' };
   const names = Array.from({ length: 5000 }, (_, index) => `p${index}`);
   const type = schemaType({
@@ -260,7 +263,7 @@ it('compares objects by what they have, not by what their type could have', () =
   expect(entries).toBe(0);
 });
 
-it('finds the keys of a large list once, however often it is joined or compared', () => {
+it('indexes a large map-type list only once across repeated concatenations', () => {
   const keyed: SchemaNode = {
     type: 'array',
     'x-kubernetes-list-type': 'map',
@@ -282,15 +285,15 @@ it('finds the keys of a large list once, however often it is joined or compared'
 });
 
 it.each([
-  ['counts the length of what it reads, whatever it costs', `isURL(self.long)`],
-  ['and of what it converts', `bytes(self.long) == bytes(self.long)`],
+  ['charges for the length of a parsed string', `isURL(self.long)`],
+  ['charges for the length of a converted string', `bytes(self.long) == bytes(self.long)`],
 ])('%s', (_what, each) => {
   const program = compile(`lists.range(1000).all(x, ${each})`, { variables: { self: types.dyn } });
   const long = `/${'a'.repeat(500_000)}`;
   expect(finish(program, { self: valueOf({ long }) })).toBe('over budget');
 });
 
-it('counts what it compares, however deep it lies', () => {
+it('charges for comparing nested values', () => {
   const long = Array.from({ length: 50_000 }, () => 'x');
   const program = compile('lists.range(1000).all(x, self.a == self.b)', {
     variables: { self: types.dyn },
@@ -299,15 +302,15 @@ it('counts what it compares, however deep it lies', () => {
   expect(finish(program, { self })).toBe('over budget');
 });
 
-it('reads a query that repeats one name', () => {
+it('parses a URL query with a repeated key in linear time', () => {
   const program = compile(`url(self).getQuery().a.size() == 200000`, {
     variables: { self: types.string },
   });
-  // Were the values copied for each further one, it would take minutes.
+  // Copying the value list for each repetition would take minutes.
   expect(finish(program, { self: `/?${'a&'.repeat(200_000)}` })).toMatchObject({ result: true });
 });
 
-it('makes no more of a long text than a request may have', () => {
+it('fails to convert a value to JSON when it exceeds the request size limit', () => {
   const value = (times: number): unknown =>
     jsonOf(new Items(Array.from({ length: times }, () => 'x'.repeat(1_000_000))));
   expect(value(3)).toHaveLength(3);
@@ -329,7 +332,7 @@ const schema: SchemaNode = {
 const self = schemaType(schema)?.type ?? types.dyn;
 const compileFor = (text: string): Compiled => compile(text, { variables: { self } });
 
-it('reads JSON by the types of its schema', () => {
+it('converts JSON to CEL values according to the schema', () => {
   const value = valueOf(
     {
       replicas: 9007199254740993n,
@@ -352,7 +355,7 @@ it('reads JSON by the types of its schema', () => {
   expect(missing).toMatchObject({ result: new Failure('no such key: all') });
 });
 
-describe('an object of the API', () => {
+describe('a schema-typed object', () => {
   const text: SchemaNode = { type: 'string' };
   const keyed: SchemaNode = {
     type: 'array',
@@ -384,16 +387,16 @@ describe('an object of the API', () => {
     type,
   );
   it.each([
-    ['has sets without an order', `self.one == self.other && self.one != ['a', 'c']`],
-    ['has each item of two sets once', `(self.one + ['b', 'c']).size() == 3`],
+    ['compares sets regardless of order', `self.one == self.other && self.one != ['a', 'c']`],
+    ['removes duplicates when sets are concatenated', `(self.one + ['b', 'c']).size() == 3`],
     [
-      'has lists of objects with keys',
+      'compares and merges map-type lists by key',
       `self.maps[0] == self.maps[1] && (self.maps[0] + self.maps[1]).size() == 2`,
     ],
-    ['leaves an item with a known key at its place', `(self.maps[0] + self.maps[1])[1].k == 'y'`],
-    ['has fields named by words of the language', `self.if == 'yes' && self.__if__ == 'yes'`],
-    ['has no field that is null', `!has(self.gone)`],
-    ['has members that no schema knows', `self.open[0] != self.open[1]`],
+    ['keeps the position of an existing key on merge', `(self.maps[0] + self.maps[1])[1].k == 'y'`],
+    ['exposes fields named after reserved words', `self.if == 'yes' && self.__if__ == 'yes'`],
+    ['treats a null field as absent', `!has(self.gone)`],
+    ['compares preserved unknown fields', `self.open[0] != self.open[1]`],
   ])('%s', (_what, expression) => {
     const program = compile(expression, { variables: { self: type ?? types.dyn } });
     const outcome = finish(program, { self: value });
@@ -401,7 +404,7 @@ describe('an object of the API', () => {
   });
 });
 
-it('estimates what an expression costs at most by what its schema allows', () => {
+it('estimates the maximum cost from the bounds in the schema', () => {
   expect(compileFor('self.replicas > 1').costMax).toBe(3);
   expect(compileFor('self.replicas == 1').costMax).toBe(2);
   expect(compileFor(`self.names[0] == 'abc'`).costMax).toBe(4);
@@ -420,12 +423,12 @@ const doubled = (text: string): string =>
   );
 
 it.each([
+  ['comparing exponentially large lists', `${doubled('[1]')} == ${doubled('[1]')}`],
+  ['formatting an exponentially large list', `'%s'.format([${doubled('[1]')}]) == ''`],
   [
-    'equality of what holds itself twice, again and again',
-    `${doubled('[1]')} == ${doubled('[1]')}`,
+    'allocating a list in each iteration',
+    'lists.range(1000).all(x, lists.range(100000).size() > 0)',
   ],
-  ['a text of it', `'%s'.format([${doubled('[1]')}]) == ''`],
-  ['lists that a loop makes anew', 'lists.range(1000).all(x, lists.range(100000).size() > 0)'],
-])('ends, whatever its costs are: %s', (_, text) => {
+])('exhausts the work budget regardless of the CEL cost: %s', (_, text) => {
   expect(run(text)).toBe('over budget');
 });

@@ -1,4 +1,4 @@
-// What expressions cost at most, as kube-apiserver 1.36 estimates them: in cel-go's units.
+// Checks static cost estimates against those of kube-apiserver 1.36, in cel-go cost units.
 import { expect, it } from '@jest/globals';
 import { compile } from '../../../apiserver/cel/environment.js';
 import { types } from '../../../apiserver/cel/checker/types.js';
@@ -29,7 +29,7 @@ const schema: SchemaNode = {
   },
 };
 
-/** A line each: the cost, and the expression. `text` is one of 200 characters. */
+/** Each line has a cost and an expression. `text` stands for a 200-character string literal. */
 const estimates = `
        0  1
        1  self
@@ -120,7 +120,7 @@ it.each(
     .trim()
     .split('\n')
     .map((line) => line.trim().split('  ')),
-)('at most %s: %s', (cost = '', expression = '') => {
+)('estimates a maximum cost of %s for %s', (cost = '', expression = '') => {
   const written = expression.replace(/\btext\b/, `'${'a'.repeat(200)}'`);
   const { costMax } = compile(written, { variables: { self, oldSelf: self } });
   expect(costMax).toBe(Number(cost));

@@ -1,4 +1,4 @@
-// Rows of `||` and `&&`, which may be as long as an expression can be.
+// Tests chains of `||` and `&&`, which can be as long as the expression size limit allows.
 import { expect, it } from '@jest/globals';
 import { types } from '../../../apiserver/cel/checker/types.js';
 import { compile, evaluate } from '../../../apiserver/cel/environment.js';
@@ -13,15 +13,15 @@ function resultOf(text: string): unknown {
 
 it.each([
   ['tens of thousands of terms', `${'b||'.repeat(33_000)}true`, true],
-  ['the other operator', `!(${'!b&&'.repeat(24_000)}b)`, true],
-  ['one that is certain, after a failure', '1 / 0 == 1 || b || true', true],
-  ['brackets', '(b || true) && (true && (b || !b))', true],
+  ['a long chain of &&', `!(${'!b&&'.repeat(24_000)}b)`, true],
+  ['a decisive operand after an error', '1 / 0 == 1 || b || true', true],
+  ['parentheses', '(b || true) && (true && (b || !b))', true],
   ['&& within ||', 'true || b && b', true],
-])('%s', (_, text, result) => {
+])('evaluates %s', (_, text, result) => {
   expect(resultOf(text)).toBe(result);
 });
 
-it('a term of another type is told at its place', () => {
+it('reports the position of a non-boolean operand', () => {
   const message = `:1:6: expected type 'bool' but found 'int'`;
   expect(() => compile('b || 1 || b', { variables: { b: types.bool } })).toThrow(message);
 });

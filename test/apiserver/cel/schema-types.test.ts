@@ -1,4 +1,4 @@
-// What expressions see a schema as, with the sizes that costs are estimated by.
+// Tests the mapping from OpenAPI schemas to CEL types, including the sizes used to estimate costs.
 import { describe, expect, it } from '@jest/globals';
 import { shownType, types, type Type } from '../../../apiserver/cel/checker/types.js';
 import { compile } from '../../../apiserver/cel/environment.js';
@@ -27,10 +27,10 @@ const mapOf = (additionalProperties: SchemaNode, more: SchemaNode = {}): SchemaN
 const sizeOf = (type: Type | undefined): number | undefined =>
   type !== undefined && 'sizeMax' in type ? type.sizeMax : undefined;
 
-/** All that a request of 3 MiB has room for. */
+/** The longest string that fits in a 3 MiB request. */
 const longest = 3 * 1024 * 1024 - 2;
 
-describe('a value with the schema', () => {
+describe('schema to CEL type', () => {
   it.each<[SchemaNode, string, number | undefined, number]>([
     [{ 'x-kubernetes-int-or-string': true, maxLength: 3 }, 'dyn', 12, 1],
     [text, 'string', longest, 2],
@@ -51,7 +51,7 @@ describe('a value with the schema', () => {
     [objectOf({ ab: text, c: text }, { required: ['ab'] }), 'object', undefined, 10],
     [objectOf({ ab: { ...text, default: '' } }, { required: ['ab'] }), 'object', undefined, 2],
     [listOf(objectOf({ ab: text })), 'list(object.@idx)', Math.floor(longest / 3), 2],
-  ])('%j is a %s', (node, shown, sizeMax, bytesMin) => {
+  ])('maps %j to %s', (node, shown, sizeMax, bytesMin) => {
     const found = schemaType(node);
     expect(found && shownType(found.type)).toBe(shown);
     expect([sizeOf(found?.type), found?.bytesMin]).toEqual([sizeMax, bytesMin]);
@@ -62,7 +62,7 @@ describe('a value with the schema', () => {
     { type: 'array' },
     listOf({}),
     mapOf({}),
-  ])('%j cannot be looked at', (node) => {
+  ])('gives %j no CEL type', (node) => {
     expect(schemaType(node)).toBeUndefined();
   });
 });
@@ -72,14 +72,14 @@ const compiles = (text: string, node: SchemaNode, isResource = false): (() => un
   return () => compile(text, { variables: { self } });
 };
 
-describe('of an object', () => {
-  it('fields without a type are not there, nor those that no name can mean', () => {
+describe('object types', () => {
+  it('omit untyped fields and fields whose names cannot be escaped', () => {
     const node = objectOf({ open: {}, '1a': text, 'a-b': text });
     expect(compiles('self.open == 1', node)).toThrow("undefined field 'open'");
     expect(compiles(`self.a__dash__b == '' && has(self.a__dash__b)`, node)).not.toThrow();
   });
 
-  it('each place has a type of its own', () => {
+  it('are distinct for each schema path', () => {
     const node = objectOf({ a: objectOf({ x: text }), b: objectOf({ x: text }) });
     const message = "no matching overload for '_==_' applied to '(object.a, object.b)'";
     expect(compiles('self.a == self.b', node)).toThrow(message);
@@ -87,7 +87,7 @@ describe('of an object', () => {
   });
 });
 
-it('a resource has its names, whatever its schema says, and no more of its metadata', () => {
+it('a resource always exposes apiVersion, kind, name and generateName, but no other metadata', () => {
   const node = objectOf({ metadata: objectOf({ labels: mapOf(text) }) });
   const names = `[self.apiVersion, self.kind, self.metadata.name, self.metadata.generateName]`;
   expect(compiles(`${names}.size() == 4`, node, true)).not.toThrow();

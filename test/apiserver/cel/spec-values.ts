@@ -1,4 +1,4 @@
-// Values and types as the CEL specification's cases write them, made ours.
+// Converts values and types from the CEL conformance suite's JSON format to the interpreter's.
 import {
   abstract,
   listOf,
@@ -12,7 +12,7 @@ import { Failure } from '../../../apiserver/cel/interpreter/error-value.js';
 import { parseDuration, parseTimestamp } from '../../../apiserver/cel/interpreter/time-parsing.js';
 import { TypeValue, Uint, type Value } from '../../../apiserver/cel/interpreter/values.js';
 
-/** A case is about something that Kubernetes does not enable. */
+/** Thrown for a case that needs a feature that Kubernetes does not enable. */
 export class NotOurs extends Error {}
 
 type Written = Readonly<Record<string, unknown>>;
@@ -58,7 +58,7 @@ export function valueOf(written: Written): Value {
   const [kind, value] = only(written);
   const make = makeValue[kind];
   if (make === undefined) throw new NotOurs(kind);
-  return make(value as never); // as: by its kind
+  return make(value as never); // Safe because the converter was selected by kind.
 }
 
 const names: Readonly<Record<string, Type>> = {
@@ -103,7 +103,7 @@ const makeType: Readonly<Record<string, (type: never) => Type | undefined>> = {
 
 export function typeOfWritten(written: Written): Type {
   const [kind, value] = only(written);
-  const made = makeType[kind]?.(value as never); // as: by its kind
+  const made = makeType[kind]?.(value as never); // Safe because the converter was selected by kind.
   if (made === undefined) throw new NotOurs(kind);
   return made;
 }

@@ -1,4 +1,4 @@
-// What expressions come to, and what does not fit, as Kubernetes 1.36 tells it.
+// Checks inferred types and type errors against Kubernetes 1.36.
 import { describe, expect, it } from '@jest/globals';
 import { listOf, mapOf, types } from '../../../apiserver/cel/checker/types.js';
 import { compile, CompileError } from '../../../apiserver/cel/environment.js';
@@ -11,7 +11,7 @@ const variables = {
   m: mapOf(types.string, types.int),
 };
 
-/** Places and messages. */
+/** Returns the compile errors as `column: message` strings. */
 function mistakesIn(text: string): readonly string[] {
   try {
     compile(text, { variables });
@@ -24,7 +24,7 @@ function mistakesIn(text: string): readonly string[] {
   }
 }
 
-describe('the type of', () => {
+describe('type inference', () => {
   const typeOf = (text: string): string | undefined =>
     /applied to '(.*)\.\(\)'$/.exec(mistakesIn(`(${text}).getFullYear()`)[0] ?? '')?.[1];
 
@@ -51,12 +51,12 @@ describe('the type of', () => {
     ['l.transformList(index, item, item)', 'list(int)'],
     ['.i', 'int'],
     ['net.IP', 'type(net.IP)'],
-  ])('%s is %s', (text, type) => {
+  ])('%s has type %s', (text, type) => {
     expect(typeOf(text)).toBe(type);
   });
 });
 
-describe('mistakes in', () => {
+describe('type errors', () => {
   const unknown = (name: string): string => `undeclared reference to '${name}' (in container '')`;
   it.each([
     ['x.foo(y)', `1: ${unknown('x')}`, `6: ${unknown('foo')}`, `7: ${unknown('y')}`],
@@ -105,7 +105,7 @@ describe('mistakes in', () => {
   });
 });
 
-describe('an expression whose types have no end is told at once:', () => {
+describe('the checker terminates quickly on pathological input', () => {
   const again = (count: number, start: string, step: (index: number) => string): string =>
     Array.from({ length: count }, (_, index) => step(index)).reduce(
       (text, next) => text + next,
@@ -114,9 +114,9 @@ describe('an expression whose types have no end is told at once:', () => {
   const doubled = again(60, '[[]]', (index) => `.map(x${index}, {x${index}: x${index}})`);
 
   it.each([
-    ['maps of themselves', `${doubled} == ${doubled}`, []],
+    ['exponentially nested map types', `${doubled} == ${doubled}`, []],
     [
-      'a value that is used twice, again and again',
+      'exponential macro expansion',
       again(60, 'self', () => '.optMap(v, v)'),
       ['0: expression is too large: macros expand to more than 100000 nodes'],
     ],
@@ -124,7 +124,7 @@ describe('an expression whose types have no end is told at once:', () => {
     expect(mistakesIn(text)).toEqual(mistakes);
   });
 
-  it('a hundred of many mistakes', () => {
+  it('reports at most 100 errors', () => {
     expect(mistakesIn(`[${'x,'.repeat(40_000)}]`)).toHaveLength(100);
   });
 });

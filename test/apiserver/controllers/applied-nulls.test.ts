@@ -1,4 +1,5 @@
-// What applying `field: null` does to a custom resource. (To clear a field is to leave it out.)
+// Tests server-side apply of `field: null` to a custom resource. To clear a field, a client omits
+// it.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Ask } from '../../support/rest-fixture.js';
@@ -36,13 +37,13 @@ const specAfter = async (spec: JsonObject): Promise<unknown> =>
 
 describe('applying null', () => {
   for (const [name, [, value]] of Object.entries(types)) {
-    it(`to a ${name} keeps it where the schema is nullable`, async () => {
+    it(`to a nullable ${name} stores null`, async () => {
       const field = `${name}OrNull`;
       await desk.ask('patch', applied({ [field]: value }));
       expect(await specAfter({ [field]: null })).toEqual({ [field]: null, filled: 'x' });
     });
 
-    it(`to a ${name} is refused where it is not`, async () => {
+    it(`to a non-nullable ${name} is rejected`, async () => {
       await desk.ask('patch', applied({ [name]: value }));
       const refused = await desk.refusal('patch', applied({ [name]: null }));
       expect([refused.code, refused.message]).toEqual([
@@ -53,7 +54,7 @@ describe('applying null', () => {
     });
   }
 
-  it('to a field with a default gives the default', async () => {
+  it('to a field with a default stores the default', async () => {
     await desk.ask('patch', applied({ filled: 'y' }));
     expect(await specAfter({ filled: null })).toEqual({ filled: 'x' });
   });

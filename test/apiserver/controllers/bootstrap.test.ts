@@ -1,4 +1,4 @@
-// What a new cluster begins with.
+// Tests the objects that a new cluster starts with.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { publishAddress } from '../../../apiserver/bootstrap/kubernetes-service.js';
@@ -15,7 +15,7 @@ beforeEach(async () => {
 afterEach(() => desk.close());
 
 describe('bootstrap', () => {
-  it('makes the namespaces, priority classes and default roles', async () => {
+  it('creates the system namespaces, PriorityClasses and default roles', async () => {
     expect((await desk.list({ resource: 'namespaces' })).names).toEqual([
       'default',
       'kube-node-lease',
@@ -37,7 +37,7 @@ describe('bootstrap', () => {
     expect((await desk.store.status()).revision).toBe(revision);
   });
 
-  it('publishes where the server listens, anew at each start', async () => {
+  it('updates the kubernetes Endpoints with the server address at each start', async () => {
     const service = { resource: 'services', name: 'kubernetes' };
     const endpoints = { resource: 'endpoints', name: 'kubernetes' };
     await publishAddress(desk.deps, { serviceIp: '10.0.0.1', ip: '192.0.2.1', port: 6443 });

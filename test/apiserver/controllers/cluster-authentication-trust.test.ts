@@ -1,4 +1,4 @@
-// What other API servers of a cluster are told of its users.
+// Tests the extension-apiserver-authentication ConfigMap, which aggregated API servers read.
 import { X509Certificate } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,7 @@ async function until(cluster: Cluster, isSo: (data: Data) => boolean): Promise<D
   }
 }
 
-it('there are the authorities and the proxies that count, also when somebody has changed them', async () => {
+it('publishes the CA bundles and request header settings, and restores them after a change', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'frontdesk-proxy-'));
   const requestheaderClientCaFile = join(folder, 'proxy.pem');
   const proxy = createAuthority('proxy-ca', year(2020)).certificate;
@@ -46,7 +46,7 @@ it('there are the authorities and the proxies that count, also when somebody has
     'requestheader-allowed-names': '["front"]',
   });
   expect(new X509Certificate(first['client-ca-file'] ?? '').ca).toBe(true);
-  // Another server's stays as long as it is good.
+  // The CA of another server is retained until it expires.
   const other = createAuthority('other-ca', year(2020)).certificate;
   const old = createAuthority('old-ca', year(2000)).certificate;
   const withdrawn = createAuthority('frontdesk-ca', year(2020)).certificate;
@@ -60,7 +60,7 @@ it('there are the authorities and the proxies that count, also when somebody has
   await rm(folder, { recursive: true });
 });
 
-it('a map that somebody has filled with rubbish is looked at in many steps', () => {
+it('yields while merging a bundle with many invalid certificates', () => {
   const block = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
   const there = { 'client-ca-file': block.repeat(10_000) };
   const own = createAuthority('own-ca', year(2020)).certificate;

@@ -18,7 +18,7 @@ class Desk {
   readonly store = openInMemoryStore(this.clock);
   readonly lifetime = new AbortController();
 
-  /** The revision it got. */
+  /** Writes a key and returns the new revision. */
   async write(): Promise<number> {
     const key = encoder.encode('key');
     const put = { type: 'put', key, value: key } as const;
@@ -29,7 +29,7 @@ class Desk {
     for (let i = 0; i < 20; i++) await turn();
   }
 
-  /** Lets the interval pass; the compacted revision. */
+  /** Advances the clock by one compaction interval and returns the compacted revision. */
   async round(): Promise<number> {
     this.clock.advance(compactEveryMs);
     await this.settle();
@@ -42,7 +42,7 @@ class Desk {
   }
 }
 
-it('keeps five minutes of history, also after a while in which nothing was written', async () => {
+it('retains five minutes of history, even after an idle period', async () => {
   const { clock, store, lifetime } = desk;
   await desk.write();
   startCompactor(store, clock, lifetime.signal);
@@ -60,7 +60,7 @@ it('keeps five minutes of history, also after a while in which nothing was writt
   expect(await desk.round()).toBeGreaterThanOrEqual(last);
 });
 
-it('takes turns with others by the key that kube-apiservers use', async () => {
+it('coordinates with other servers through compact_rev_key', async () => {
   const { clock, store, lifetime } = desk;
   for (let server = 0; server < 3; server++) startCompactor(store, clock, lifetime.signal);
   await desk.settle();
@@ -68,11 +68,11 @@ it('takes turns with others by the key that kube-apiservers use', async () => {
   await desk.write();
   expect(await desk.round()).toBe(first);
   const { kvs } = await store.range({ key: encoder.encode('compact_rev_key') });
-  // Two rounds so far, whoever did them; the value is what was forgotten last.
+  // Two rounds have run across all servers. The value is the last compacted revision.
   expect(kvs[0]).toMatchObject({ version: 2, value: encoder.encode(String(first)) });
 });
 
-it('lets a server that comes later begin with what the key says', async () => {
+it('resumes from compact_rev_key on a server that starts later', async () => {
   const { clock, store, lifetime } = desk;
   startCompactor(store, clock, lifetime.signal);
   await desk.settle();

@@ -1,4 +1,4 @@
-// Definitions of custom resources: their names, versions and end, as a client below HTTP sees them.
+// Tests the CRD lifecycle (naming, establishing, deletion) at the REST layer, without HTTP.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Discovery } from '../../../apiserver/http/endpoints/discovery.js';
@@ -14,8 +14,8 @@ const size = specOf({ size: { type: 'integer', minimum: 1 } });
 const widgets = { group: 'example.com', resource: 'widgets' };
 const merge = 'application/merge-patch+json';
 
-describe('a definition', () => {
-  it('is established with its names and the version it stores', async () => {
+describe('a CRD', () => {
+  it('is established with its accepted names and stored version', async () => {
     await desk.define(definition([{ schema: size }], { shortNames: ['wd'], categories: ['all'] }));
     const { spec, status } = await desk.definition('widgets.example.com');
     expect(spec).toMatchObject({ conversion: { strategy: 'None' } });
@@ -35,7 +35,7 @@ describe('a definition', () => {
     expect(conditionOf(object, 'Established')).toMatchObject({ reason: 'InitialNamesAccepted' });
   });
 
-  it('is served and found in discovery in the moment it is established', async () => {
+  it('is served and listed in discovery as soon as it is established', async () => {
     await desk.define(definition([{ schema: size }], { shortNames: ['wd'] }));
     const page = new Discovery(desk.deps.catalog, 'here').answer('/apis/example.com/v1', {});
     expect(JSON.parse(Buffer.from(page!.body).toString())).toMatchObject({
@@ -46,7 +46,7 @@ describe('a definition', () => {
     expect((await desk.list(desk.widget('a'))).names).toEqual(['a']);
   });
 
-  it('waits for names that another one has, and gets them when that one is gone', async () => {
+  it('with conflicting names is established once the other CRD is deleted', async () => {
     await desk.define(definition([{}], { shortNames: ['wd'] }));
     const late = definition([{}], { plural: 'wardens', kind: 'Widget', shortNames: ['wd'] });
     await desk.create({ ...definitions, body: late });
@@ -67,7 +67,7 @@ describe('a definition', () => {
     expect(desk.deps.catalog.find('example.com', 'v1', 'wardens')?.kind).toBe('Widget');
   });
 
-  it('is served when its conversion webhook has a certificate to be known by, and keeps it', async () => {
+  it('needs a valid conversion webhook caBundle to be established, and must keep it valid', async () => {
     const conversion = (caBundle: string): JsonObject => ({
       strategy: 'Webhook',
       webhook: {
@@ -103,7 +103,7 @@ describe('a definition', () => {
     );
   });
 
-  it('goes after its instances, which finalizers may hold', async () => {
+  it('is deleted only after its custom resources, which finalizers can delay', async () => {
     await desk.define(definition([{ schema: size }]));
     const held = desk.widget('held', { size: 1 });
     await desk.create({
@@ -146,7 +146,7 @@ describe('a definition', () => {
     ]);
   });
 
-  it('may come back with another scope', async () => {
+  it('can be recreated with a different scope', async () => {
     await desk.define(definition([{}], {}, { scope: 'Cluster' }));
     await desk.create({ ...desk.widget('a') });
     await desk.ask('delete', { ...definitions, name: 'widgets.example.com' });
@@ -156,18 +156,17 @@ describe('a definition', () => {
     expect((await desk.create(desk.widget('a'))).metadata.namespace).toBe('default');
   });
 
-  it('is served again by a server that starts with it in its store', async () => {
+  it('is served from storage after a restart', async () => {
     await desk.define(definition([{ schema: size }]));
     const { catalog, types } = desk.deps;
     catalog.remove('example.com', 'widgets');
     types.delete('com.example.v1.Widget');
-    const { serveDefinitions } =
-      await import('../../../apiserver/controllers/crd/crd-serving.js');
+    const { serveDefinitions } = await import('../../../apiserver/controllers/crd/crd-serving.js');
     await serveDefinitions(desk.deps, desk.signal);
     expect((await desk.create(desk.widget('a', { size: 1 }))).metadata.uid).toBeDefined();
   });
 
-  it('keeps scope, kind, group and plural', async () => {
+  it('rejects changes to its scope and kind', async () => {
     await desk.define(definition());
     const body = { spec: { scope: 'Cluster', names: { kind: 'Other', listKind: 'OtherList' } } };
     const asked = { ...definitions, name: 'widgets.example.com', body, contentType: merge };

@@ -1,4 +1,4 @@
-// Custom resources from creation to deletion, as a client below HTTP sees them.
+// Tests custom resources from creation to deletion at the REST layer, without HTTP.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { CustomDesk, definition, specOf } from './definitions.js';
@@ -20,7 +20,7 @@ const patch = async (name: string, body: JsonObject, subresource?: string): Prom
 };
 
 describe('a custom resource', () => {
-  it('may have members and defaults of any name', async () => {
+  it('supports fields and defaults named __proto__ or constructor', async () => {
     const strange = JSON.parse(
       '{"__proto__": {"type": "object", "default": {}, "properties": {"x": {"type": "integer", "default": 1}}},' +
         '"constructor": {"type": "string", "default": "c"}}',
@@ -31,7 +31,7 @@ describe('a custom resource', () => {
     expect(({} as JsonObject)['x']).toBeUndefined();
   });
 
-  it('is pruned, defaulted and counted by generations', async () => {
+  it('is pruned and defaulted, and increments its generation on spec changes', async () => {
     const schema = specOf({ size: { type: 'integer' }, color: { type: 'string', default: 'red' } });
     await desk.define(definition([{ schema, subresources: { status: {} } }]));
     const made = await desk.create(desk.widget('a', { size: 1, extra: true }));
@@ -44,7 +44,7 @@ describe('a custom resource', () => {
     expect(await patch('a', { spec: { size: 2 } })).toMatchObject({ metadata: { generation: 2 } });
   });
 
-  it('has a status of its own only when the definition says so', async () => {
+  it('has a status subresource only if the CRD enables it', async () => {
     const schema = {
       properties: { status: { type: 'object', properties: { on: { type: 'boolean' } } } },
     };
@@ -72,7 +72,7 @@ describe('a custom resource', () => {
     });
   });
 
-  it('answers for its status alone at /status, in words that begin below it', async () => {
+  it('validates only the status at /status, with messages relative to it', async () => {
     const number = (maximum: number): JsonObject => ({
       type: 'object',
       properties: { num: { type: 'integer', maximum } },
@@ -80,7 +80,8 @@ describe('a custom resource', () => {
     const versions = (spec: number): JsonObject[] => {
       const schema = { properties: { spec: number(spec), status: number(10) } };
       const made = definition([{ schema, subresources: { status: {} } }]);
-      return made.spec['versions'] as JsonObject[]; // as: made there
+      // Safe because the helper builds an array of objects.
+      return made.spec['versions'] as JsonObject[];
     };
     await desk.define(definition([], {}, { versions: versions(10) }));
     await desk.create(desk.widget('a', { num: 10 }));
@@ -103,7 +104,7 @@ describe('a custom resource', () => {
     );
   });
 
-  it('of another kind is invalid, of another version a bad request', async () => {
+  it('gets 422 for the wrong kind and 400 for the wrong API version', async () => {
     await desk.define(definition([{ schema: size, subresources: { status: {} } }]));
     const other = { apiVersion: 'example.com/v1', kind: 'Other', metadata: { name: 'a' } };
     const message =
@@ -116,7 +117,7 @@ describe('a custom resource', () => {
     expect((await desk.refusal('update', put)).message).toBe(message);
     const patched = { ...desk.widget('a'), contentType: merge, body: { kind: 'Other' } };
     expect((await desk.refusal('patch', patched)).message).toBe(message);
-    // Of what is sent to /status only the status counts.
+    // The status subresource ignores everything but the status.
     expect(await desk.ask('update', { ...put, subresource: 'status' })).toMatchObject({
       object: { kind: 'Widget', spec: { size: 1 } },
     });
@@ -128,7 +129,7 @@ describe('a custom resource', () => {
     });
   });
 
-  it('is refused by its schema with every violation at once', async () => {
+  it('is rejected with all schema violations at once', async () => {
     const item = { type: 'object', required: ['name'], properties: { name: { type: 'string' } } };
     const bars = { type: 'array', items: item };
     const schema = specOf({ size: { type: 'integer', minimum: 1 }, bars }, { required: ['port'] });
@@ -144,7 +145,7 @@ describe('a custom resource', () => {
     ]);
   });
 
-  it('takes merge, JSON and apply patches, but no strategic one', async () => {
+  it('accepts merge, JSON and apply patches, but not strategic merge patches', async () => {
     await desk.define(definition([{ schema: size }]));
     await desk.create(desk.widget('a', { size: 1 }));
     const strategic = 'application/strategic-merge-patch+json';
@@ -159,7 +160,7 @@ describe('a custom resource', () => {
     expect(replaced.object['spec']).toEqual({ size: 3 });
   });
 
-  it('is applied by its schema: unknown fields are refused, keyed lists merge', async () => {
+  it('merges map-type lists and rejects unknown fields on apply', async () => {
     const bars = {
       type: 'array',
       'x-kubernetes-list-type': 'map',
@@ -188,7 +189,7 @@ describe('a custom resource', () => {
     expect(refused.message).toContain('.spec.unknownField: field not declared in schema');
   });
 
-  it('must name the version it replaces', async () => {
+  it('requires a resourceVersion on update', async () => {
     await desk.define(definition([{ schema: size }]));
     await desk.create(desk.widget('a', { size: 1 }));
     const refused = await desk.refusal('update', desk.widget('a', { size: 2 }));
@@ -197,7 +198,7 @@ describe('a custom resource', () => {
     );
   });
 
-  it('is selected by the fields of the version asked', async () => {
+  it('supports the selectable fields of the requested version', async () => {
     const v1 = {
       schema: specOf({ host: { type: 'string' } }),
       selectableFields: [{ jsonPath: '.spec.host' }],

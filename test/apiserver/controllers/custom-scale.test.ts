@@ -1,4 +1,4 @@
-// /scale of custom resources: the replicas are where the definition says.
+// Tests the scale subresource of custom resources, whose field paths are set by the CRD.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Ask } from '../../support/rest-fixture.js';
@@ -11,7 +11,8 @@ const scale = {
 };
 const schema = {
   properties: {
-    ...(specOf({ count: { type: 'integer' } })['properties'] as JsonObject), // as: what specOf makes
+    // Safe because specOf returns an object here.
+    ...(specOf({ count: { type: 'integer' } })['properties'] as JsonObject),
     status: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
   },
 };
@@ -37,10 +38,11 @@ const patchOf = (type: keyof typeof types, replicas: number, query = ''): Ask =>
 });
 const countOf = async (): Promise<unknown> => (await desk.get(desk.widget('a')))['spec'];
 
-describe('the /scale of a custom resource', () => {
-  it('shows and changes the fields that its definition names', async () => {
+describe('the scale subresource of a custom resource', () => {
+  it('reads and writes the fields that the CRD specifies', async () => {
     const status = { count: 1, selector: 'a=b' };
-    const body = { ...(desk.widget('a', { count: 2 }).body as JsonObject), status }; // as: made there
+    // Safe because the fixture builds an object.
+    const body = { ...(desk.widget('a', { count: 2 }).body as JsonObject), status };
     await desk.create({ ...desk.widget('a'), body });
     const shown = await desk.get(scaleOf('a'));
     expect(shown).toMatchObject({
@@ -52,7 +54,7 @@ describe('the /scale of a custom resource', () => {
     expect(await countOf()).toEqual({ count: 5 });
   });
 
-  it('cannot be read without replicas, but written', async () => {
+  it('fails to read but can be written when the replicas field is missing', async () => {
     await desk.create(desk.widget('a', {}));
     expect((await desk.refusal('get', scaleOf('a'))).message).toContain(
       'the spec replicas field ".spec.count" does not exist',
@@ -66,14 +68,14 @@ describe('the /scale of a custom resource', () => {
     expect(await countOf()).toEqual({ count: 1 });
   });
 
-  it('is refused fewer than none by the field of the resource', async () => {
+  it('rejects negative replicas with the field path of the custom resource', async () => {
     await desk.create(desk.widget('a', { count: 2 }));
     expect((await desk.refusal('patch', patchOf('merge', -1))).message).toMatch(
       /^Widget\.\S+ "a" is invalid: \.spec\.count: Invalid value: -1: should be a non-negative integer$/,
     );
   });
 
-  it('makes them 0, also by leaving them out', async () => {
+  it('scales to 0 when replicas is 0 or omitted', async () => {
     await desk.create(desk.widget('a', { count: 2 }));
     const spec = { spec: { replicas: null } };
     for (const ask of [patchOf('merge', 0), { ...patchOf('merge', 0), body: spec }]) {
@@ -91,7 +93,7 @@ describe('the /scale of a custom resource', () => {
     expect(await countOf()).toEqual({ count: 0 });
   });
 
-  it('takes what custom resources take: no strategic merge patch', async () => {
+  it('supports apply but not strategic merge patch', async () => {
     await desk.create(desk.widget('a', { count: 2 }));
     expect((await desk.refusal('patch', patchOf('strategic', 3))).code).toBe(415);
     const refused = await desk.refusal('patch', patchOf('apply', 3, 'fieldManager=hpa'));
@@ -110,7 +112,7 @@ describe('the /scale of a custom resource', () => {
     ]);
   });
 
-  it('tells who scaled, but not when: that entry comes before older ones', async () => {
+  it('records the field manager without a timestamp, which sorts it first', async () => {
     await desk.create(desk.widget('a', { count: 2, size: 1 }));
     desk.clock.advance(5_000);
     await desk.ask('patch', patchOf('merge', 5, 'fieldManager=zoe'));
@@ -121,7 +123,7 @@ describe('the /scale of a custom resource', () => {
     ]);
   });
 
-  it('fits into 32 bits, whichever way the replicas are written', async () => {
+  it('rejects replicas outside the int32 range on every write path', async () => {
     const tooMany = await desk.refusal('create', desk.widget('a', { count: 2 ** 31 }));
     expect(tooMany.message).toContain(
       '.spec.count: Invalid value: 2147483648: should be less than or equal to 2147483647',

@@ -1,4 +1,5 @@
-// Large custom resources give way, as what is built in does (test/apiserver/rest/write-yielder.test.ts).
+// Writes of large custom resources yield to the event loop, as those of built-in kinds do (see
+// test/apiserver/rest/write-yielder.test.ts).
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
@@ -28,7 +29,7 @@ async function turnsOfWrites(name: string, count: number): Promise<Record<string
   };
 }
 
-it('many objects with dear rules are not judged in one turn, nor for who has left', async () => {
+it('expensive CEL rules yield to the event loop and stop when the client disconnects', async () => {
   const numbers = { type: 'array', maxItems: 200, items: { type: 'integer' } };
   const rule = 'self.n.all(x, self.n.all(y, x + y >= 0))';
   const spec = {
@@ -67,7 +68,7 @@ it('many objects with dear rules are not judged in one turn, nor for who has lef
   await expect(left).rejects.toThrow('aborted');
 });
 
-it('a custom resource with 30,000 properties is written in many turns of the event loop', async () => {
+it('writing a custom resource with 30,000 properties yields to the event loop', async () => {
   const small = await turnsOfWrites('small', 2);
   const large = await turnsOfWrites('large', 30_000);
   for (const [write, turns] of Object.entries(small))

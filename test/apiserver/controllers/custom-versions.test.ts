@@ -1,4 +1,4 @@
-// Versions of a custom resource: one stored object, read by the schema of each, and repaired on the way.
+// Tests multi-version CRDs: one stored object is pruned and defaulted for each version on read.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { CustomDesk, definition, specOf, type VersionSketch } from './definitions.js';
@@ -14,11 +14,11 @@ const touch = async (name: string): Promise<JsonObject> => {
   return (await desk.ask('patch', { ...desk.widget(name), body: {}, contentType })).object;
 };
 
-describe('versions of a definition', () => {
+describe('CRD versions', () => {
   const properties = { a: { type: 'string' }, b: { type: 'string' } };
   const narrow = specOf({ a: { type: 'string' } });
 
-  it('share their objects, each read by its own schema', async () => {
+  it('share their objects, each pruned by its own schema', async () => {
     await desk.define(definition([{ schema: specOf(properties) }, { name: 'v2', schema: narrow }]));
     await desk.create(desk.widget('x', { a: '1', b: '2' }));
     const read = await desk.get(desk.widget('x', {}, 'v2'));
@@ -33,7 +33,7 @@ describe('versions of a definition', () => {
     ]);
   });
 
-  it('change their storage version: old objects stay readable and move when written', async () => {
+  it('keep old objects readable after a storage version change, and migrate them on write', async () => {
     const both = [
       { name: 'v1', schema: specOf(properties) },
       { name: 'v2', schema: specOf(properties) },
@@ -60,7 +60,7 @@ describe('versions of a definition', () => {
     expect(desk.deps.types.has('com.example.v2.Widget')).toBe(true);
   });
 
-  it('show a new default in old objects when they are read', async () => {
+  it('apply a new default to existing objects on read', async () => {
     await desk.define(definition([{ schema: specOf({ a: { type: 'string' } }) }]));
     await desk.create(desk.widget('old', {}));
     const schema = specOf({ a: { type: 'string', default: 'A' } });
@@ -76,7 +76,7 @@ describe('versions of a definition', () => {
     expect((await desk.get(desk.widget('old')))['spec']).toEqual({});
   });
 
-  it('that became stricter refuse no change of metadata alone', async () => {
+  it('allow metadata-only updates after the schema becomes stricter', async () => {
     const strict = { schema: specOf({ a: { type: 'string', maxLength: 1 } }) };
     await desk.define(definition([{ schema: narrow }]));
     await desk.create(desk.widget('old', { a: 'long' }));
@@ -89,7 +89,7 @@ describe('versions of a definition', () => {
     expect(refused.message).toContain('spec.a: Too long');
   });
 
-  it('have the defaults of the version that was written, not of the one that is read', async () => {
+  it('apply the defaults of the stored version, not of the requested one', async () => {
     const versions = (a: JsonObject): VersionSketch[] => [
       { name: 'v1', schema: specOf({ a: { type: 'string', ...a } }) },
       {
@@ -106,7 +106,7 @@ describe('versions of a definition', () => {
     expect((await desk.list(desk.widget('old', {}, 'v1'))).items[0]?.['spec']).toEqual({ a: '' });
   });
 
-  it('store of an object what the storage version knows', async () => {
+  it('persist only the fields in the schema of the storage version', async () => {
     await desk.define(definition([{ schema: narrow }, { name: 'v2', schema: specOf(properties) }]));
     const made = await desk.create(desk.widget('x', { a: '1', b: '2' }, 'v2'));
     expect(made['spec']).toEqual({ a: '1' });
@@ -116,7 +116,7 @@ describe('versions of a definition', () => {
     expect(Buffer.from(kvs[0]!.value).toString()).not.toContain('"b"');
   });
 
-  it('are repaired when somebody else wrote them into the store', async () => {
+  it('prune and default malformed objects written directly to the store', async () => {
     const template = {
       type: 'object',
       'x-kubernetes-embedded-resource': true,
@@ -166,7 +166,7 @@ describe('versions of a definition', () => {
     expect((await desk.list(desk.widget('x'))).items).toEqual([read]);
   });
 
-  it('give embedded resources no metadata by default that there is not', async () => {
+  it('prune unknown metadata fields from the defaults of embedded resources', async () => {
     const embedded = { type: 'object', 'x-kubernetes-embedded-resource': true };
     const metadata = { name: 'Bar', unknown: 'unknown' };
     const text = (value: string): JsonObject => ({ type: 'string', default: value });

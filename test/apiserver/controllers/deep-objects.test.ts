@@ -1,4 +1,4 @@
-// An object as deep as a request may be. Its managedFields are deeper still.
+// Tests an object at the maximum JSON depth of a request. Its managedFields are deeper still.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { jsonDepthMax } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => desk.close());
 
-it('the deepest object there can be is read, listed, changed and deleted like any other', async () => {
+it('an object at the maximum depth can be read, listed, patched and deleted', async () => {
   let spec: JsonObject = {};
   for (let depth = 2; depth < jsonDepthMax; depth++) spec = { a: spec };
   const deepest = desk.widget('a', spec);

@@ -1,4 +1,4 @@
-// A status that a definition has a default for: a new object has it at once, and nobody can bring another along.
+// A status default in a CRD applies on create and replaces any status that the client sent.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { CustomDesk, definition } from './definitions.js';
 
@@ -17,9 +17,10 @@ beforeEach(async () => {
 });
 afterEach(() => desk.close());
 
-it.each(['', 'dryRun=All'])('is in the answer to who creates one (%s)', async (query) => {
+it.each(['', 'dryRun=All'])('the create response has the default status (%s)', async (query) => {
   const widget = desk.widget('a');
-  const body = { ...(widget.body as object), status: { phase: 'Old' } }; // as: made there
+  // Safe because the fixture builds an object.
+  const body = { ...(widget.body as object), status: { phase: 'Old' } };
   const object = await desk.create({ ...widget, query, body });
   expect(object['status']).toEqual({ phase: 'New' });
 });

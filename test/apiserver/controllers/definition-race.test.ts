@@ -1,4 +1,4 @@
-// Requests for custom resources beside the deletion of their definition.
+// Tests requests for custom resources that race with the deletion of their CRD.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
@@ -14,8 +14,8 @@ afterEach(() => desk.close());
 
 const size = specOf({ size: { type: 'integer', minimum: 1 } });
 
-describe('a definition that is deleted', () => {
-  it('leaves no instances that were created beside its deletion', async () => {
+describe('deleting a CRD', () => {
+  it('leaves no concurrently created custom resources behind', async () => {
     for (let round = 0; round < 4; round++) {
       await desk.define(definition([{ schema: size }]));
       const writing = [1, 2, 3, 4].map(async (writer) => {
@@ -36,7 +36,7 @@ describe('a definition that is deleted', () => {
     }
   });
 
-  it('that is gone when a body arrives is no failure of the server', async () => {
+  it('returns 404 for requests whose body arrives afterwards', async () => {
     await desk.define(definition([{ schema: size }]));
     const late = [
       desk.call('create', desk.widget('a', { size: 1 })),
@@ -60,7 +60,7 @@ describe('the APIService of a group version', () => {
   const services = { group: 'apiregistration.k8s.io', resource: 'apiservices' };
   const listed = async (): Promise<string[]> => (await desk.list(services)).names;
 
-  it('comes with its first definition and goes with its last', async () => {
+  it('is created with the first CRD and deleted with the last', async () => {
     await desk.define(definition([{}, { name: 'v2' }, { name: 'v3', served: false }]));
     await desk.define(definition([{}], { plural: 'gears', kind: 'Gear' }));
     await desk.until(async () => (await listed()).join() === 'v1.example.com,v2.example.com');
@@ -84,14 +84,14 @@ describe('the APIService of a group version', () => {
   });
 });
 
-describe('two leaders for a moment', () => {
-  it('give no name to two definitions', async () => {
+describe('two overlapping leaders', () => {
+  it('never accept the same name for two CRDs', async () => {
     const body = (plural: string) => definition([{}], { plural, kind: 'Widget' });
     for (let round = 0; round < 18; round++) {
       const names = ['wardens.example.com', 'widgets.example.com'];
       const create = (plural: string) => desk.create({ ...definitions, body: body(plural) });
       await Promise.all([create('widgets'), create('wardens')]);
-      // This one finds them in the order of their names, the other one in the order in which they came.
+      // This leader sees the CRDs in name order; the other one sees them in creation order.
       const term = new AbortController();
       await startControllers({ rest: desk.deps, signal: term.signal }, ownControllers);
       const states = () => Promise.all(names.map((name) => desk.definition(name)));

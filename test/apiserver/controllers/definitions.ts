@@ -1,4 +1,4 @@
-// A desk that serves custom resources, and definitions to give it.
+// A REST fixture that serves custom resources, and builders for CRDs.
 import { setImmediate as turn } from 'node:timers/promises';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
@@ -16,7 +16,7 @@ export interface VersionSketch {
   readonly [field: string]: unknown;
 }
 
-/** Definition of `widgets.example.com`, namespaced, one stored version unless said otherwise. */
+/** Builds a CRD. By default it is the namespaced `widgets.example.com` with one version. */
 export function definition(
   versions: readonly VersionSketch[] = [{}],
   names: JsonObject = {},
@@ -43,7 +43,7 @@ export function definition(
   };
 }
 
-/** Schema with one `spec` of these properties. */
+/** Builds a schema whose `spec` has the given properties. */
 export const specOf = (properties: JsonObject, more: JsonObject = {}): JsonObject => ({
   properties: { spec: { type: 'object', properties, ...more } },
 });
@@ -56,10 +56,10 @@ export class CustomDesk extends Desk {
     return this;
   }
 
-  /** Creates a definition and waits until it is established and served. */
+  /** Creates a CRD and waits until it is established and served. */
   async define(body: JsonObject & { metadata: JsonObject }): Promise<void> {
     await this.create({ ...definitions, body });
-    const name = body.metadata['name'] as string; // as: every definition here has one
+    const name = body.metadata['name'] as string; // Safe because every test CRD has a name.
     await this.until(async () => isTrue(await this.definition(name), 'Established'));
   }
 
@@ -67,7 +67,7 @@ export class CustomDesk extends Desk {
     return this.get({ ...definitions, name });
   }
 
-  /** Merge-patches a definition's spec and waits until the change is served. */
+  /** Merge-patches the spec of a CRD and waits until the change is served. */
   async redefine(name: string, spec: unknown): Promise<void> {
     const before = this.deps.catalog.generation;
     await this.ask('patch', {
@@ -89,19 +89,20 @@ export class CustomDesk extends Desk {
     return { group: 'example.com', version, resource: 'widgets', name, body };
   }
 
-  /** Nothing here takes real time: so many turns of the event loop are a hang. */
+  /** Polls until the condition holds. The clock is fake, so 2,000 iterations indicate a hang. */
   async until(isDone: () => Promise<boolean>): Promise<void> {
     for (let turns = 0; turns < 2_000; turns++) {
       await this.settle();
       if (await isDone()) return;
       await turn();
     }
-    throw new Error('it never happened');
+    throw new Error('timed out waiting for the condition');
   }
 }
 
 export const conditionOf = (object: JsonObject, type: string): JsonObject | undefined => {
-  const status = object['status'] as { conditions?: JsonObject[] } | undefined; // as: a definition's
+  // Safe because the object is a CRD.
+  const status = object['status'] as { conditions?: JsonObject[] } | undefined;
   return status?.conditions?.find((condition) => condition['type'] === type);
 };
 

@@ -1,4 +1,5 @@
-// What waits for others to go, is brought back by a reset when they have gone, and is deleted again at once: it waits again.
+// If a reset restores a terminating owner and its content just as finalization completes, the
+// controller must delete the content again before it removes the owner.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
@@ -24,13 +25,13 @@ beforeEach(async () => {
 });
 afterEach(() => desk.close());
 
-/** Of those keys that are there. */
+/** Returns put operations that would restore those of the keys that exist. */
 const putsOf = async (store: KeyValueStore, keys: readonly string[]): Promise<PutOp[]> => {
   const found = await Promise.all(keys.map((key) => store.range({ key: Buffer.from(key) })));
   return found.flatMap(({ kvs }) => kvs.map(({ key, value }) => ({ type: 'put', key, value })));
 };
 
-/** `keys`: of the owner, and of what goes before it. */
+/** Checks the deletion order. `keys` has the key of the owner, then the key of its content. */
 async function checkOrder(owner: Ask, keys: readonly [string, string], query = ''): Promise<void> {
   const [ownerKey, contentKey] = keys;
   const content = await putsOf(desk.store, [contentKey]);
@@ -39,7 +40,7 @@ async function checkOrder(owner: Ask, keys: readonly [string, string], query = '
   beforeTxn = async ({ success }, store) => {
     const deletes = (key: string): boolean =>
       success.some((op) => op.type === 'delete' && Buffer.from(op.key).toString() === key);
-    // Whoever does not wait for it is faster.
+    // Delay the deletion of the content, so that a controller that does not wait would overtake it.
     for (let turns = 0; turns < 20 && deletes(contentKey); turns++) await nextTurn();
     if (!deletes(ownerKey)) return;
     left.push((await putsOf(store, [contentKey])).length);
@@ -52,7 +53,7 @@ async function checkOrder(owner: Ask, keys: readonly [string, string], query = '
   expect(left).toEqual([0, 0]);
 }
 
-it('a namespace for its content', async () => {
+it('a restored namespace waits for its content again', async () => {
   const body = { metadata: { name: 'team' }, spec: { finalizers: ['kubernetes'] } };
   await desk.create({ resource: 'namespaces', body });
   const map = { metadata: { name: 'map' } };
@@ -61,7 +62,7 @@ it('a namespace for its content', async () => {
   await checkOrder({ resource: 'namespaces', name: 'team' }, keys);
 });
 
-it('a definition for its instances', async () => {
+it('a restored CRD waits for its custom resources again', async () => {
   await desk.define(definition([{}]));
   const body = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'one' } };
   await desk.create({ group: 'example.com', resource: 'widgets', body });
@@ -70,7 +71,7 @@ it('a definition for its instances', async () => {
   await checkOrder({ ...definitions, name }, [key, '/registry/example.com/widgets/default/one']);
 });
 
-it('an owner for those that keep it', async () => {
+it('a restored owner waits for its blocking dependents again', async () => {
   const maps = { resource: 'configmaps' };
   const { metadata } = await desk.create({ ...maps, body: { metadata: { name: 'owner' } } });
   const reference = { apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid: metadata.uid };

@@ -1,4 +1,4 @@
-// Events that nobody writes to any more go by themselves.
+// Tests the expiry of Events that are no longer updated.
 import { expect, it } from '@jest/globals';
 import { eventTtlMs, lookEveryMs } from '../../../apiserver/controllers/event-ttl.js';
 import { untilGone } from '../../../apiserver/testing/wait-for.js';
@@ -10,7 +10,7 @@ const event = (name: string) => ({
   involvedObject: { kind: 'Pod', name: 'a', namespace: 'default' },
 });
 
-it('an Event stays that was just written to by a server whose clock is ahead', async () => {
+it('keeps an Event that was just updated by a server whose clock is ahead', async () => {
   let laterMs = 0;
   const looks: (() => void)[] = [];
   const cluster = await start({
@@ -34,7 +34,7 @@ it('an Event stays that was just written to by a server whose clock is ahead', a
   expect(await admin.get(event('ahead'))).toMatchObject({ count: 2 });
 });
 
-it('an Event goes an hour after the last write to it, whatever it says of the time to come', async () => {
+it('deletes an Event one hour after its last write, even if lastTimestamp is in the future', async () => {
   let laterMs = 0;
   const now = (): number => systemClock.now() + laterMs;
   const cluster = await start({

@@ -1,4 +1,4 @@
-// The flow schemas and priority levels of every cluster: kept as they should be, and honest about the level they lead to.
+// Tests the controllers that maintain the default APF objects and the Dangling condition.
 import { expect, it } from '@jest/globals';
 import type { KubeObject, LocalClient } from '../../../apiserver/index.js';
 import { integer } from '../../../apiserver/kinds/validation/field-accessors.js';
@@ -36,13 +36,13 @@ const setShares = (admin: LocalClient, name: string, shares: number, follows: st
     spec: { limited: { nominalConcurrencyShares: shares } },
   });
 
-it('what the server gives comes back, unless somebody has made it his own', async () => {
+it('restores default APF objects unless a user has opted them out of auto-update', async () => {
   const clock = new PatientClock();
   const cluster = await start({ clock });
   const admin = cluster.client();
   await setShares(admin, 'workload-high', 41, 'true');
   await setShares(admin, 'system', 31, 'false');
-  // Without a word in it, a change of the spec tells.
+  // Without the annotation, a changed spec marks the object as user-managed.
   await setShares(admin, 'node-high', 42, null);
   await admin.patch(level('exempt'), { spec: { exempt: { nominalConcurrencyShares: 5 } } });
   await admin.delete(schema('catch-all'));
@@ -65,7 +65,7 @@ it('what the server gives comes back, unless somebody has made it his own', asyn
   });
 });
 
-it('a flow schema tells whether its priority level exists', async () => {
+it('sets Dangling on a FlowSchema whose priority level does not exist', async () => {
   const cluster = await start();
   const admin = cluster.client();
   const says = (status: string, reason: string) => (object: KubeObject) => {
@@ -81,7 +81,7 @@ it('a flow schema tells whether its priority level exists', async () => {
   await until(admin, schema('to-mine'), says('True', 'NotFound'));
 });
 
-it('the mandatory ones are changed by nobody', async () => {
+it('rejects changes to the spec of mandatory objects', async () => {
   const cluster = await start();
   const admin = cluster.client();
   const change = { spec: { matchingPrecedence: 3 } };

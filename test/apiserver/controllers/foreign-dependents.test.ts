@@ -1,4 +1,4 @@
-// Objects whose ownerReferences lead to another namespace, or to what nobody can read.
+// Tests garbage collection with ownerReferences to another namespace or to an unreadable kind.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
@@ -10,7 +10,7 @@ const map = (namespace: string, name: string, more: object = {}) => ({
 });
 
 it.each(['Foreground', 'Orphan'] as const)(
-  'who names an owner elsewhere does not hold up its deletion: %s',
+  'a dependent in another namespace does not block the deletion of its owner: %s',
   async (policy) => {
     const admin = cluster.client();
     await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
@@ -27,7 +27,7 @@ it.each(['Foreground', 'Orphan'] as const)(
   },
 );
 
-it('an owner that nobody can read counts as there', async () => {
+it('an owner of an unreadable kind is assumed to exist', async () => {
   const admin = cluster.client();
   const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', name: 'a' };
   const gone = { apiVersion: 'v1', kind: 'ConfigMap', name: 'gone', uid: '1' };

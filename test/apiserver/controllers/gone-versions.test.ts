@@ -1,4 +1,5 @@
-// Owners of fields who wrote in a version that the definition no longer has: an apply is told so, and an update forgets them.
+// Tests managedFields entries for a version that was removed from the CRD: apply fails, and an
+// update drops the entries.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Ask } from '../../support/rest-fixture.js';
@@ -20,7 +21,7 @@ const applied = (manager: string, spec: JsonObject, version?: string): Ask => ({
   query: `fieldManager=${manager}`,
 });
 
-it('an apply is refused until an update has been', async () => {
+it('apply fails until an update has cleared managedFields', async () => {
   const both = ['v1', 'v1beta1'].map((name) => ({ name, schema }));
   await desk.define(definition(both));
   await desk.ask('patch', applied('old', { a: '1' }, 'v1beta1'));
@@ -37,7 +38,7 @@ it('an apply is refused until an update has been', async () => {
   expect(spec).toEqual({ a: '2', b: '1' });
 });
 
-it('a version that is not served any more is no hindrance', async () => {
+it('a version that is no longer served does not block apply', async () => {
   const both = ['v1', 'v1beta1'].map((name) => ({ name, schema }));
   await desk.define(definition(both));
   await desk.ask('patch', applied('old', { a: '1' }, 'v1beta1'));
@@ -50,22 +51,25 @@ it('a version that is not served any more is no hindrance', async () => {
 it.each([
   ['a patch', 'application/merge-patch+json', ''],
   ['an apply', 'application/apply-patch+yaml', '&force=true'],
-])('%s of the Scale forgets them alone', async (_what, contentType, force) => {
-  const scale = { specReplicasPath: '.spec.n', statusReplicasPath: '.status.n' };
-  const scaled = specOf({ a: { type: 'string' }, b: { type: 'string' }, n: { type: 'integer' } });
-  const both = ['v1', 'v1beta1'].map((name) => ({
-    ...{ name, schema: scaled, subresources: { scale } },
-  }));
-  await desk.define(definition(both));
-  await desk.ask('patch', applied('old', { a: '1' }, 'v1beta1'));
-  await desk.ask('patch', applied('new', { b: '1', n: 1 }));
-  await desk.redefine('widgets.example.com', {
-    versions: definition(both.slice(0, 1)).spec['versions'],
-  });
-  const body = { apiVersion: 'autoscaling/v1', kind: 'Scale', spec: { replicas: 3 } };
-  const ask = { ...desk.widget('x'), subresource: 'scale', contentType };
-  await desk.ask('patch', { ...ask, body, query: `fieldManager=scaler${force}` });
-  const { metadata } = (await desk.ask('patch', applied('new', { b: '2' }))).object;
-  const owners = metadata.managedFields?.map(({ manager }) => manager);
-  expect(owners?.sort()).toEqual(['new', 'scaler']);
-});
+])(
+  '%s of the scale subresource drops only the entries of the removed version',
+  async (_what, contentType, force) => {
+    const scale = { specReplicasPath: '.spec.n', statusReplicasPath: '.status.n' };
+    const scaled = specOf({ a: { type: 'string' }, b: { type: 'string' }, n: { type: 'integer' } });
+    const both = ['v1', 'v1beta1'].map((name) => ({
+      ...{ name, schema: scaled, subresources: { scale } },
+    }));
+    await desk.define(definition(both));
+    await desk.ask('patch', applied('old', { a: '1' }, 'v1beta1'));
+    await desk.ask('patch', applied('new', { b: '1', n: 1 }));
+    await desk.redefine('widgets.example.com', {
+      versions: definition(both.slice(0, 1)).spec['versions'],
+    });
+    const body = { apiVersion: 'autoscaling/v1', kind: 'Scale', spec: { replicas: 3 } };
+    const ask = { ...desk.widget('x'), subresource: 'scale', contentType };
+    await desk.ask('patch', { ...ask, body, query: `fieldManager=scaler${force}` });
+    const { metadata } = (await desk.ask('patch', applied('new', { b: '2' }))).object;
+    const owners = metadata.managedFields?.map(({ manager }) => manager);
+    expect(owners?.sort()).toEqual(['new', 'scaler']);
+  },
+);

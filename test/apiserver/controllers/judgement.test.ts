@@ -1,4 +1,4 @@
-// Which owners keep an object.
+// Tests how the garbage collector classifies the owners of an object.
 import { expect, it } from '@jest/globals';
 import {
   judgeOwners,
@@ -18,22 +18,25 @@ it.each([
   [['none', 'anew'], ['none', 'anew'], false],
   [['goes', 'none'], ['goes', 'none'], true],
   [['foreign', 'none'], ['none'], false],
-])('of the owners %j these do not keep it: %j', async (names, useless, isAwaited) => {
-  const read: string[] = [];
-  const references = [...names, ...names].map((name) => ({
-    ...{ apiVersion: 'v1', kind: 'Secret' },
-    ...{ name, uid: name },
-  }));
-  const judged = await judgeOwners(references, ({ name }) => {
-    read.push(name);
-    return Promise.resolve(there.get(name));
-  });
-  expect(judged.useless.map(({ name }) => name)).toEqual([...useless, ...useless]);
-  expect(judged.isAwaited).toBe(isAwaited);
-  expect(read).toEqual(names);
-});
+])(
+  'among the owners %j, classifies %j as absent or being deleted',
+  async (names, useless, isAwaited) => {
+    const read: string[] = [];
+    const references = [...names, ...names].map((name) => ({
+      ...{ apiVersion: 'v1', kind: 'Secret' },
+      ...{ name, uid: name },
+    }));
+    const judged = await judgeOwners(references, ({ name }) => {
+      read.push(name);
+      return Promise.resolve(there.get(name));
+    });
+    expect(judged.useless.map(({ name }) => name)).toEqual([...useless, ...useless]);
+    expect(judged.isAwaited).toBe(isAwaited);
+    expect(read).toEqual(names);
+  },
+);
 
-it('a reference to an owner that keeps it is not useless for its name', async () => {
+it('keeps a reference whose UID matches a live owner, even if its name differs', async () => {
   const references = ['stays', 'none'].map((name) => ({
     ...{ apiVersion: 'v1', kind: 'Secret' },
     ...{ name, uid: 'stays' },

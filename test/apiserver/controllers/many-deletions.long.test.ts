@@ -1,4 +1,4 @@
-// Large deletions: many objects at a time, never more than a bound, and one pass over them.
+// Bulk deletions run with bounded concurrency and in a single pass over the objects.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { startControllers } from '../../../apiserver/controllers/registry.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -9,7 +9,7 @@ import { CustomDesk, definition, definitions } from './definitions.js';
 
 const maps = { resource: 'configmaps', namespace: 'full' };
 const count = 130;
-/** One by one they take 20 turns each, since the store is some way off. */
+/** Sequential deletions would take 20 event-loop iterations each because of the store latency. */
 const turnsMax = count * 5;
 
 let desk: CustomDesk;
@@ -62,14 +62,14 @@ async function turnsUntil(isDone: () => boolean): Promise<number> {
 
 const isEmpty = (): boolean => desk.deps.caches.for(desk.resource(maps)).all('full').length === 0;
 
-/** What runs beside the deletions (an owner, a namespace) has a few writes of its own. */
+/** Allows for a few concurrent writes to the owner or namespace itself. */
 function expectBounded(): void {
   expect(mostUnderWay).toBeGreaterThan(parallelMax / 2);
   expect(mostUnderWay).toBeLessThan(parallelMax + 5);
   expect(reads).toBeLessThan(count * 5);
 }
 
-describe('many objects are deleted many at a time', () => {
+describe('objects are deleted concurrently', () => {
   it('with their namespace', async () => {
     await fill();
     await desk.ask('delete', { resource: 'namespaces', name: 'full' });
@@ -77,7 +77,7 @@ describe('many objects are deleted many at a time', () => {
     expectBounded();
   });
 
-  it('with a value among them that is no object', async () => {
+  it('when the namespace contains an undecodable value', async () => {
     const key = Buffer.from('/registry/configmaps/full/garbage');
     const value = Buffer.from('garbage');
     await desk.store.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
@@ -117,7 +117,7 @@ describe('many objects are deleted many at a time', () => {
     expectBounded();
   });
 
-  it('with their definition', async () => {
+  it('with their CRD', async () => {
     await desk.define(definition());
     const widgets = Array.from({ length: count }, (_, index) => desk.widget(`w${index}`));
     await Promise.all(widgets.map((widget) => desk.create(widget)));
@@ -130,8 +130,8 @@ describe('many objects are deleted many at a time', () => {
   });
 });
 
-describe('a turn of the event loop', () => {
-  it('takes so many steps, or steps over so many bytes, whoever takes them', async () => {
+describe('the work budget', () => {
+  it('limits the bytes processed per event-loop iteration across all callers', async () => {
     const slices = new Slices();
     let taken = 0;
     const take = async (): Promise<void> => {

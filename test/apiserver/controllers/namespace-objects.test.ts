@@ -1,4 +1,4 @@
-// What every namespace has: the account `default`, and what to check the server's certificate with.
+// Tests the default ServiceAccount and the kube-root-ca.crt ConfigMap of each namespace.
 import { X509Certificate } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { ApiError, type KubeObject, type LocalClient } from '../../../apiserver/index.js';
@@ -15,7 +15,7 @@ const rootCa = (namespace: string) => ({
   metadata: { name: 'kube-root-ca.crt', namespace },
 });
 
-/** Resolves with the object once it is as asked. */
+/** Resolves with the object once it exists and satisfies the predicate. */
 async function until(
   client: LocalClient,
   ref: ReturnType<typeof account>,
@@ -33,7 +33,7 @@ async function until(
 }
 
 describe('every namespace', () => {
-  it('has an account and the server’s authority, those of the system from the first moment', async () => {
+  it('has the default ServiceAccount and root CA; system namespaces have them at startup', async () => {
     const cluster = await start();
     const admin = cluster.client();
     for (const name of ['default', 'kube-system', 'kube-public', 'kube-node-lease']) {
@@ -48,7 +48,7 @@ describe('every namespace', () => {
     });
   });
 
-  it('gets them back when somebody deletes or changes them, and when the cluster is reset', async () => {
+  it('gets them back after a deletion, a change or a cluster reset', async () => {
     const cluster = await start();
     const admin = cluster.client();
     const { metadata } = await admin.get(account('default'));
@@ -65,7 +65,7 @@ describe('every namespace', () => {
     expect(await admin.get(account('default'))).toMatchObject({ metadata: { uid: metadata.uid } });
   });
 
-  it('has none where the controllers are switched off', async () => {
+  it('has no default ServiceAccount when the controller is disabled', async () => {
     const cluster = await start({ controllers: ['*', '-serviceaccount-controller'] });
     await expect(cluster.client().get(account('default'))).rejects.toMatchObject({ code: 404 });
   });

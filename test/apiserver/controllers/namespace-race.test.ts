@@ -1,4 +1,4 @@
-// Creates beside the deletion of their namespace: what was acknowledged is never left in a namespace that is gone.
+// Creates that race with namespace deletion must not leave objects in the deleted namespace.
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { startControllers } from '../../../apiserver/controllers/registry.js';
@@ -24,7 +24,7 @@ async function open(around: (store: KeyValueStore) => KeyValueStore): Promise<vo
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Creates until it is refused; the refusal. */
+/** Creates objects until a request is rejected, and returns that error. */
 async function createUntilRefused(namespace: string, writer: number): Promise<ApiError> {
   for (let count = 0; ; count++) {
     const body = { metadata: { name: `w${writer}-${count}` } };
@@ -62,15 +62,15 @@ async function deleteWhileOthersCreate(rounds: number): Promise<void> {
   }
 }
 
-describe('creates beside the deletion of their namespace', () => {
-  it('leave nothing behind, and are refused for the right reason', async () => {
+describe('creates that race with namespace deletion', () => {
+  it('leave nothing behind and fail with 403 or 404', async () => {
     await open(distant);
     await deleteWhileOthersCreate(8);
   });
 });
 
-describeWithEtcd('creates beside the deletion of their namespace, over a real etcd', () => {
-  it('leave nothing behind either', async () => {
+describeWithEtcd('creates that race with namespace deletion on a real etcd', () => {
+  it('leave nothing behind', async () => {
     const etcd = await EtcdProcess.start();
     const store = await connectEtcd({ endpoints: [etcd.endpoint] });
     try {

@@ -1,4 +1,4 @@
-// What becomes of a namespace, and of a definition, when a webhook does not let their content be deleted.
+// Tests namespace, owner and CRD deletion when an admission webhook denies deleting the content.
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { Cluster } from '../../../apiserver/index.js';
 import { configMap, namespaces, start, widgets } from '../../support/cluster-in-process.js';
@@ -7,7 +7,7 @@ import { startWebhook, type WebhookServer } from '../../support/webhook-server.j
 let webhook: WebhookServer | undefined;
 afterEach(() => webhook?.close());
 
-/** A cluster whose webhook is asked about the deletion of some kinds. */
+/** Starts a cluster with a validating webhook for DELETE of one resource. */
 async function guarded(plural: string, isAllowed: () => boolean, code = 403): Promise<Cluster> {
   webhook = await startWebhook(() => ({
     allowed: isAllowed(),
@@ -45,7 +45,7 @@ interface Leaving {
   readonly status: { readonly conditions?: readonly { readonly type: string }[] };
 }
 
-describe('content that a webhook does not let go', () => {
+describe('an object whose deletion a webhook denies', () => {
   const pod = { apiVersion: 'v1', kind: 'Pod', spec: { containers: [{ name: 'c', image: 'i' }] } };
   it.each([
     ['configmaps', 403, configMap('kept')],
@@ -54,7 +54,7 @@ describe('content that a webhook does not let go', () => {
     ['configmaps', 429, configMap('kept')],
     ['pods', 403, pod],
   ])(
-    'keeps its namespace, which says why, and nothing else in it: %s, %i',
+    'blocks namespace deletion with a condition while other content is deleted: %s, %i',
     async (plural, code, object) => {
       let isAllowed = false;
       const admin = (await guarded(plural, () => isAllowed, code)).client();
@@ -88,28 +88,31 @@ describe('content that a webhook does not let go', () => {
     },
   );
 
-  it.each([403, 404, 409])('goes later, when its owner is gone: refused with %i', async (code) => {
-    let isAllowed = false;
-    const admin = (await guarded('configmaps', () => isAllowed, code)).client();
-    const secret = { apiVersion: 'v1', kind: 'Secret' };
-    const owner = await admin.create({ ...secret, metadata: { name: 'o', namespace: 'team' } });
-    const ownerReferences = [{ ...secret, name: 'o', uid: owner.metadata.uid }];
-    const maps = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'team' };
-    await admin.create({
-      ...maps,
-      metadata: { name: 'owned', namespace: 'team', ownerReferences },
-    });
-    await admin.delete(owner);
-    while (webhook?.reviews.length === 0) await new Promise(setImmediate);
-    expect((await admin.get({ ...maps, name: 'owned' })).metadata.name).toBe('owned');
-    isAllowed = true;
-    const signal = AbortSignal.timeout(10_000);
-    for await (const { type, object } of admin.watch<Leaving>(maps, { signal }))
-      if (type === 'DELETED' && object.metadata.name === 'owned') break;
-    await expect(admin.get({ ...maps, name: 'owned' })).rejects.toMatchObject({ code: 404 });
-  });
+  it.each([403, 404, 409])(
+    'is garbage collected on a retry after a denial with %i',
+    async (code) => {
+      let isAllowed = false;
+      const admin = (await guarded('configmaps', () => isAllowed, code)).client();
+      const secret = { apiVersion: 'v1', kind: 'Secret' };
+      const owner = await admin.create({ ...secret, metadata: { name: 'o', namespace: 'team' } });
+      const ownerReferences = [{ ...secret, name: 'o', uid: owner.metadata.uid }];
+      const maps = { apiVersion: 'v1', kind: 'ConfigMap', namespace: 'team' };
+      await admin.create({
+        ...maps,
+        metadata: { name: 'owned', namespace: 'team', ownerReferences },
+      });
+      await admin.delete(owner);
+      while (webhook?.reviews.length === 0) await new Promise(setImmediate);
+      expect((await admin.get({ ...maps, name: 'owned' })).metadata.name).toBe('owned');
+      isAllowed = true;
+      const signal = AbortSignal.timeout(10_000);
+      for await (const { type, object } of admin.watch<Leaving>(maps, { signal }))
+        if (type === 'DELETED' && object.metadata.name === 'owned') break;
+      await expect(admin.get({ ...maps, name: 'owned' })).rejects.toMatchObject({ code: 404 });
+    },
+  );
 
-  it('goes with its definition: the webhook is not asked', async () => {
+  it('is deleted with its CRD without calling the webhook', async () => {
     const admin = (await guarded('widgets', () => false)).client();
     const widget = { apiVersion: 'example.com/v1', kind: 'Widget' };
     await admin.create({ ...widget, metadata: { name: 'small', namespace: 'team' } });

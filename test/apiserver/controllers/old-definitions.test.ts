@@ -1,4 +1,4 @@
-// Definitions that this server would refuse, but finds in the store of an older one.
+// Tests CRDs that an older server stored and that would now fail validation.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { conditionOf, CustomDesk, definition, isTrue } from './definitions.js';
@@ -15,8 +15,8 @@ async function store(old: JsonObject): Promise<void> {
   await desk.store.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
 }
 
-describe('a definition', () => {
-  it('that an older server stored says what its schemas lack, until they have it', async () => {
+describe('a legacy CRD', () => {
+  it('has the NonStructuralSchema condition until its schema is fixed', async () => {
     const old = definition([{ schema: { properties: { a: {} } } }]);
     old.metadata['uid'] = 'u';
     old.spec['preserveUnknownFields'] = true;
@@ -38,7 +38,7 @@ describe('a definition', () => {
     await desk.until(async () => (await told()) === undefined);
   });
 
-  it('of v1beta1 in the store of an old cluster is read as v1, and prunes nothing', async () => {
+  it('stored as v1beta1 is served as v1 and does not prune', async () => {
     const names = { plural: 'widgets', singular: 'widget', kind: 'Widget', listKind: 'WidgetList' };
     const a = { properties: { b: { type: 'string' } } };
     const old = {

@@ -1,4 +1,4 @@
-// What the controllers keep, take away and wait for: standing objects, namespaces, garbage.
+// Tests the built-in controllers together: system objects, namespace deletion, garbage collection.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { bootstrap } from '../../../apiserver/bootstrap/bootstrap.js';
 import { ownControllers, startControllers } from '../../../apiserver/controllers/registry.js';
@@ -16,7 +16,7 @@ beforeEach(async () => {
 });
 afterEach(() => desk.close());
 
-/** Lets everything that is under way happen; no time passes. */
+/** Waits until the object is deleted, without advancing the clock. */
 async function untilGone(ask: Ask): Promise<void> {
   await until(async () => !(await desk.list(ask)).names.includes(ask.name ?? ''));
 }
@@ -26,7 +26,7 @@ async function until(condition: () => Promise<boolean>): Promise<void> {
     if (await condition()) return;
     await new Promise((resolve) => setImmediate(resolve));
   }
-  throw new Error('it did not come about');
+  throw new Error('timed out waiting for the condition');
 }
 
 async function quiet(): Promise<void> {
@@ -44,14 +44,14 @@ const ownedBy = (owner: KubeObject, more: object = {}): object => ({
 const make = (name: string, ...owners: object[]): Promise<KubeObject> =>
   desk.create({ ...maps, body: { metadata: { name, ownerReferences: owners } } });
 
-describe('what every cluster has', () => {
+describe('system objects', () => {
   const standing = [
     { resource: 'services', name: 'kubernetes' },
     { resource: 'endpoints', name: 'kubernetes' },
     { resource: 'namespaces', name: 'kube-node-lease' },
   ];
 
-  it('comes back when somebody deletes it', async () => {
+  it('are recreated after deletion', async () => {
     const address = { serviceIp: '10.0.0.1', ip: '192.0.2.1', port: 6443 };
     await startControllers({ rest: desk.deps, signal: desk.signal, address }, ownControllers);
     for (const ask of standing) {
@@ -67,7 +67,7 @@ describe('what every cluster has', () => {
   });
 });
 
-describe('a namespace that is deleted', () => {
+describe('namespace deletion', () => {
   const deleteNamespace = (name: string): Promise<unknown> =>
     desk.ask('delete', { resource: 'namespaces', name });
   const createNamespace = (name: string): Promise<KubeObject> =>
@@ -76,7 +76,7 @@ describe('a namespace that is deleted', () => {
       body: { metadata: { name }, spec: { finalizers: ['kubernetes'] } },
     });
 
-  it('goes with all its content', async () => {
+  it('removes all content', async () => {
     await createNamespace('work');
     for (const name of ['a', 'b']) {
       await desk.create({ ...maps, namespace: 'work', body: { metadata: { name } } });
@@ -86,7 +86,7 @@ describe('a namespace that is deleted', () => {
     expect((await desk.list({ ...maps, namespace: 'work' })).names).toEqual([]);
   });
 
-  it('takes nothing new while it goes, and waits for finalizers, pods first', async () => {
+  it('rejects new content, deletes Pods first and waits for finalizers', async () => {
     await createNamespace('work');
     const held = { finalizers: ['example.com/hold'] };
     const inWork = { namespace: 'work' };
@@ -130,7 +130,7 @@ describe('a namespace that is deleted', () => {
     await untilGone({ resource: 'namespaces', name: 'work' });
   });
 
-  it('may not be one of the three that everybody relies on', async () => {
+  it('is forbidden for an immortal namespace', async () => {
     const error = await desk.refusal('delete', { resource: 'namespaces', name: 'default' });
     expect([error.code, error.message]).toEqual([
       403,
@@ -139,8 +139,8 @@ describe('a namespace that is deleted', () => {
   });
 });
 
-describe('garbage', () => {
-  it('is what has lost its only owner', async () => {
+describe('the garbage collector', () => {
+  it('deletes dependents transitively when their only owner is deleted', async () => {
     const owner = await make('owner');
     const child = await make('child', ownedBy(owner));
     await make('grandchild', ownedBy(child));
@@ -149,13 +149,13 @@ describe('garbage', () => {
     expect((await desk.list(maps)).names).toEqual([]);
   });
 
-  it('is also what never had its owner', async () => {
+  it('deletes a dependent whose owner UID never existed', async () => {
     const owner = await make('owner');
     await make('child', { ...ownedBy(owner), uid: 'no-such-uid' });
     await untilGone({ ...maps, name: 'child' });
   });
 
-  it('is not what another owner still holds: that only loses the reference', async () => {
+  it('only removes the ownerReference if another owner remains', async () => {
     const [one, two] = [await make('one'), await make('two')];
     await make('child', ownedBy(one), ownedBy(two));
     await desk.ask('delete', { ...maps, name: 'one' });
@@ -165,7 +165,7 @@ describe('garbage', () => {
     );
   });
 
-  it('is not what an orphaning delete leaves behind', async () => {
+  it('keeps dependents after an Orphan deletion', async () => {
     const owner = await make('owner');
     await make('child', ownedBy(owner));
     await quiet();
@@ -177,7 +177,7 @@ describe('garbage', () => {
     expect(child.metadata.ownerReferences).toBe(undefined);
   });
 
-  it('is not what a Job leaves, unless its deletion says so', async () => {
+  it('orphans the dependents of a Job unless propagationPolicy is set', async () => {
     const jobs = { resource: 'jobs', group: 'batch' };
     const spec = { restartPolicy: 'Never', containers: [{ name: 'c', image: 'i' }] };
     for (const [name, body, isLeft] of [
@@ -198,7 +198,7 @@ describe('garbage', () => {
     }
   });
 
-  it('goes before its owner in a foreground deletion', async () => {
+  it('deletes dependents before their owner in a Foreground deletion', async () => {
     const owner = await make('owner');
     const reference = ownedBy(owner, { blockOwnerDeletion: true });
     await desk.create({
@@ -227,7 +227,7 @@ describe('garbage', () => {
     await untilGone({ ...maps, name: 'owner' });
   });
 
-  it('goes even when it runs in a circle', async () => {
+  it('resolves an ownership cycle', async () => {
     const [one, two, three] = [await make('one'), await make('two'), await make('three')];
     const owners: [string, KubeObject][] = [
       ['one', three],
@@ -248,8 +248,8 @@ describe('garbage', () => {
   });
 });
 
-describe('a kind that comes at run time', () => {
-  it('has its garbage collected, also after its row is replaced', async () => {
+describe('a resource registered at run time', () => {
+  it('is garbage collected, even after its descriptor is replaced', async () => {
     const { catalog } = desk.deps;
     const base = catalog.find('', 'v1', 'configmaps')!;
     const row = {

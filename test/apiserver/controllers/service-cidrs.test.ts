@@ -1,4 +1,4 @@
-// Ranges of cluster IPs that come and go.
+// Tests the creation and deletion of ServiceCIDRs.
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/index.js';
 import { until, untilGone } from '../../../apiserver/testing/wait-for.js';
@@ -23,12 +23,12 @@ const says = (status: string, message: string) => (object: KubeObject) => {
 const ready = says('True', 'Kubernetes Service CIDR is ready');
 const finalizers = ['networking.k8s.io/service-cidr-finalizer'];
 
-it('Services get addresses from every range, and a range stays while they have them', async () => {
+it('allocates from every ServiceCIDR and blocks its deletion while its IPs are in use', async () => {
   const cluster = await start({ serviceClusterIpRange: ['10.9.0.0/29'] });
   const admin = cluster.client();
   const first = range('kubernetes', '10.9.0.0/29');
   expect((await admin.get(first)).metadata).toMatchObject({ finalizers });
-  // One of the six is that of the Service `kubernetes`.
+  // The `kubernetes` Service uses one of the six addresses.
   for (const name of ['1', '2', '3', '4', '5']) await admin.create(service(`a${name}`));
   await expect(admin.create(service('b'))).rejects.toThrow('range is full');
   await expect(admin.create(service('b', '10.9.1.1'))).rejects.toThrow(
@@ -55,7 +55,7 @@ it('Services get addresses from every range, and a range stays while they have t
   await untilGone(admin, second);
 });
 
-it('a range goes when another one has its addresses', async () => {
+it('deletes a ServiceCIDR once another one covers its allocated IPs', async () => {
   const cluster = await start();
   const admin = cluster.client();
   const small = range('small', '10.9.1.0/28');

@@ -1,5 +1,5 @@
-// Storage versions that change: what lies in the store in the old one is served all the same, and written anew when a
-// StorageVersionMigration asks for it.
+// After a storage version change, objects in the old version are still served, and a
+// StorageVersionMigration rewrites them.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type KubeObject } from '../../../apiserver/index.js';
 import { until } from '../../../apiserver/testing/wait-for.js';
@@ -47,7 +47,8 @@ interface Status {
   }[];
   readonly storedVersions?: readonly string[];
 }
-const statusOf = (object: KubeObject): Status => (object['status'] ?? {}) as Status; // as: of the two kinds here
+// Safe because both kinds used here have this status.
+const statusOf = (object: KubeObject): Status => (object['status'] ?? {}) as Status;
 const stateOf = (object: KubeObject): string[] =>
   (statusOf(object).conditions ?? []).map(({ type, status }) => `${type}=${status}`);
 
@@ -56,7 +57,7 @@ const migrated = (name: string): Promise<KubeObject> =>
     stateOf(migration).includes('Running=False'),
   );
 
-it('moves what only a webhook can convert, and the old version may go', async () => {
+it('migrates objects through a conversion webhook, so that the old version can be removed', async () => {
   const admin = cluster.client();
   const old = await admin.create(host('v1', 'old', { host: 'a', port: '1' }));
   await admin.patch(definition, { spec: { versions: hostVersions('v2') } });
@@ -91,7 +92,7 @@ it('moves what only a webhook can convert, and the old version may go', async ()
   expect(await admin.get(host('v2', 'old'))).toMatchObject({ spec: { address: 'a:1' } });
 });
 
-it('may be noted by hand: what is stored now is always among the stored versions', async () => {
+it('storedVersions can be edited manually but always includes the storage version', async () => {
   const admin = cluster.client();
   const storedVersions = async (versions: readonly string[]): Promise<unknown> => {
     const patch = { status: { storedVersions: versions } };
@@ -105,7 +106,7 @@ it('may be noted by hand: what is stored now is always among the stored versions
   expect(await storedVersions(['v2'])).toEqual(['v2']);
 });
 
-it('leaves built-in kinds as they are, and fails for what cannot be written', async () => {
+it('leaves built-in objects unchanged and fails for a resource that cannot be updated', async () => {
   const admin = cluster.client();
   const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { a: 'b' } };
   const before = await admin.create(map);
@@ -121,7 +122,7 @@ it('leaves built-in kinds as they are, and fails for what cannot be written', as
   });
 });
 
-it('of a built-in kind is none of a definition that calls its objects the same', async () => {
+it('migrating a built-in resource does not affect a CRD with the same group and plural', async () => {
   const admin = cluster.client();
   const group = 'scheduling.k8s.io';
   const schema = (required: readonly string[]) => ({
@@ -143,14 +144,14 @@ it('of a built-in kind is none of a definition that calls its objects the same',
   const one = { apiVersion: `${group}/v2`, kind: 'PriorityClass', metadata: { name: 'a' } };
   await until(admin, classes, (object: KubeObject) => stateOf(object).includes('Established=True'));
   await admin.create(one);
-  // From now on the object cannot be written as it is.
+  // The existing object now fails validation, so it could not be rewritten.
   await admin.patch(classes, { spec: { versions: [{ ...version, schema: schema(['a']) }] } });
   await admin.create(migrationOf('classes', group, 'priorityclasses'));
   expect(stateOf(await migrated('classes'))).toContain('Succeeded=True');
   expect(stateOf(await admin.get(classes)).join()).not.toContain('StorageMigrating');
 });
 
-it('never changes what it is for, and never takes back how it ended', async () => {
+it('rejects changes to the target resource and to a terminal condition', async () => {
   const admin = cluster.client();
   const migration = migrationOf('final', '', 'secrets');
   await admin.create(migration);

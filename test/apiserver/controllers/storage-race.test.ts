@@ -1,4 +1,4 @@
-// Writes that began before their definition changed.
+// Tests writes that were in flight when their CRD changed.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { distant } from '../../support/distant-store.js';
 import { CustomDesk, definition, specOf } from './definitions.js';
@@ -12,8 +12,10 @@ afterEach(() => desk.close());
 const sizes = specOf({ size: { type: 'integer' } });
 const small = specOf({ size: { type: 'integer', maximum: 5 } });
 const versionsStoring = (stored: string, schema = sizes) =>
-  (definition([{ schema }, { name: 'v2', schema }]).spec['versions'] as { name: string }[]) // as: just made
-    .map((version) => ({ ...version, storage: version.name === stored }));
+  // Safe because the helper builds named versions.
+  (definition([{ schema }, { name: 'v2', schema }]).spec['versions'] as { name: string }[]).map(
+    (version) => ({ ...version, storage: version.name === stored }),
+  );
 
 const merge = (name: string, size: number) => ({
   ...desk.widget(name),
@@ -27,7 +29,7 @@ const storedText = async (name: string): Promise<string> => {
   return Buffer.from(kvs[0]?.value ?? []).toString();
 };
 
-it('are stored in the version that is stored now', async () => {
+it('in-flight writes use the new storage version', async () => {
   await desk.define(definition([{ schema: sizes }, { name: 'v2', schema: sizes }]));
   await desk.create(desk.widget('a', { size: 1 }));
   const { kind, apiVersion, metadata } = await desk.create(desk.widget('d', { size: 1 }));
@@ -50,7 +52,7 @@ it('are stored in the version that is stored now', async () => {
   for (const text of texts) expect(text).toContain('"apiVersion":"example.com/v2"');
 });
 
-it('obey the schema of now', async () => {
+it('in-flight writes are validated against the new schema', async () => {
   await desk.define(definition([{ schema: sizes }, { name: 'v2', schema: sizes }]));
   await desk.create(desk.widget('a', { size: 1 }));
   const late = desk.call('patch', merge('a', 9));

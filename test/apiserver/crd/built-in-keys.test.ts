@@ -1,4 +1,5 @@
-// In a real cluster's layout APIServices and definitions lie where a definition called as they are would have its objects.
+// In the Kubernetes storage layout, APIServices and CRDs are stored under the key prefix that a CRD
+// of the same name would use for its custom resources.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
@@ -27,7 +28,7 @@ const isEstablished = ({ status }: { status?: { conditions?: { type: string }[] 
 it.each([
   ['apiservices', 'apiregistration.k8s.io', 'APIService'],
   ['customresourcedefinitions', 'apiextensions.k8s.io', 'CustomResourceDefinition'],
-])('objects of a definition called %s.%s are none of the built-in kind', async (...names) => {
+])('a CRD named %s.%s does not share storage with the built-in resource', async (...names) => {
   const admin = cluster.client();
   const [, group, kind] = names;
   const bystander = await admin.create(definition('widgets', 'example.com', 'Widget'));

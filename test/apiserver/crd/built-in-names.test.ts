@@ -1,4 +1,4 @@
-// A definition of a custom resource may be called as something that is built in, or as another definition's, and has no power over it.
+// A CRD that reuses the names of a built-in resource or of another CRD must not affect it.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
@@ -29,7 +29,7 @@ const definition = (plural: string, group: string, kind: string, properties: obj
 const isEstablished = ({ status }: { status?: { conditions?: { type: string }[] } }): unknown =>
   status?.conditions?.some(({ type }) => type === 'Established');
 
-it('a definition that is called as a built-in resource goes without it', async () => {
+it('deleting a CRD named after a built-in resource keeps the built-in objects', async () => {
   const admin = cluster.client();
   const before = (await admin.list(roles)).items.length;
   const made = await admin.create(definition('clusterroles', rbac, 'ClusterRole'));
@@ -39,7 +39,7 @@ it('a definition that is called as a built-in resource goes without it', async (
   expect((await admin.list(roles)).items).toHaveLength(before);
 });
 
-it('a definition does not say what a built-in type is like', async () => {
+it('a CRD does not override the schema of a built-in type', async () => {
   const admin = cluster.client();
   const subject = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
   const subjects = { type: 'array', items: subject, default: [eve] };
@@ -50,7 +50,7 @@ it('a definition does not say what a built-in type is like', async () => {
   expect(given).not.toHaveProperty('subjects');
 });
 
-it('a definition whose status has the plural of another does not take its place', async () => {
+it('a CRD whose acceptedNames claim the plural of another CRD does not replace it', async () => {
   const admin = cluster.client();
   const group = 'example.com';
   const first = await admin.create(definition('widgets', group, 'Widget'));
@@ -67,7 +67,7 @@ it('a definition whose status has the plural of another does not take its place'
   expect((await admin.get(widget)).metadata.name).toBe('one');
 });
 
-it('a definition whose status has the kind of another does not say what its objects are like', async () => {
+it('a CRD whose acceptedNames claim the kind of another CRD does not override its schema', async () => {
   const admin = cluster.client();
   const group = 'example.com';
   const definitionOf = (plural: string, kind: string, type: string) =>

@@ -1,4 +1,4 @@
-// A custom resource in two versions that only a webhook can convert: each is served whole, whichever is stored.
+// Tests a custom resource with two versions and a conversion webhook.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import {
   startCluster,
@@ -21,8 +21,8 @@ afterAll(async () => {
   await hook.close();
 });
 
-// Before anybody watches: what a watch is sent is kept, too.
-it('costs memory that is counted for each version, where a default made much of little', async () => {
+// Must run before any watch starts, because watch events are cached too.
+it('charges the serialization cache for each version of an object enlarged by defaults', async () => {
   const admin = cluster.client();
   await admin.create(host('v1', 'small', { host: 'a', port: '1' }));
   const definition = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
@@ -41,7 +41,7 @@ it('costs memory that is counted for each version, where a default made much of 
   await admin.delete(made);
 });
 
-it('one who writes much does not keep the webhook from others', async () => {
+it('queues conversions fairly, so that one user cannot starve others', async () => {
   const before = hook.reviews.length;
   const admin = cluster.client();
   const rules = [{ apiGroups: ['example.com'], resources: ['hosts'], verbs: ['create', 'delete'] }];
@@ -61,13 +61,13 @@ it('one who writes much does not keep the webhook from others', async () => {
   await Promise.all([...many, own].map((each) => admin.delete(each)));
 });
 
-it('is read, listed and watched in both versions, whichever it was written in', async () => {
+it('serves get, list and watch in both versions', async () => {
   const admin = cluster.client();
   const kind = { apiVersion: 'example.com/v2', kind: 'Host', namespace: 'default' };
   const watch = admin.watch(kind)[Symbol.asyncIterator]();
   const next = async (): Promise<string> => {
     const { type, object } = ((await watch.next()) as IteratorYieldResult<WatchEvent<KubeObject>>)
-      .value; // as: it goes on
+      .value; // Safe because the watch is still open.
     return `${type} ${JSON.stringify(object['spec'])}`;
   };
   const first = next();
@@ -81,7 +81,7 @@ it('is read, listed and watched in both versions, whichever it was written in', 
   expect(items.map(({ spec }) => spec)).toEqual([{ address: 'a:1' }, { address: 'b:2' }]);
 });
 
-it('costs no memory that the webhook could fill: what it makes of little is not all kept', async () => {
+it('charges the serialization cache for an object that the webhook enlarges', async () => {
   const admin = cluster.client();
   const { answer } = hook;
   const much = `"address":"${'x'.repeat(9_000)}`;
@@ -95,7 +95,7 @@ it('costs no memory that the webhook could fill: what it makes of little is not 
   await admin.delete(made);
 });
 
-it('is changed, applied and deleted in the version that is not stored', async () => {
+it('supports patch, apply and delete in the non-storage version', async () => {
   const admin = cluster.client();
   await admin.create(host('v1', 'three', { host: 'a', port: '1' }));
   await admin.patch(host('v2', 'three'), { spec: { address: 'c:3' } });
@@ -108,7 +108,7 @@ it('is changed, applied and deleted in the version that is not stored', async ()
   await expect(admin.get(host('v1', 'three'))).rejects.toMatchObject({ code: 404 });
 });
 
-it('has owners in both versions: who changes a field takes it from them, whatever it is called', async () => {
+it('tracks field ownership across versions with different field names', async () => {
   const admin = cluster.client();
   const shared = host('v1', 'shared', { host: 'a', port: '1' });
   await admin.apply(shared, { fieldManager: 'first' });
@@ -123,7 +123,7 @@ it('has owners in both versions: who changes a field takes it from them, whateve
   await admin.delete(shared);
 });
 
-it('is refused where an admission webhook cannot be shown its version', async () => {
+it('fails a write that cannot be converted for an admission webhook', async () => {
   const admin = cluster.client();
   const { answer } = hook;
   const configuration = {
@@ -159,7 +159,7 @@ it('is refused where an admission webhook cannot be shown its version', async ()
   await admin.delete(configuration);
 });
 
-it('is listed whole where one answer could not hold it', async () => {
+it('lists more objects than fit in one ConversionReview', async () => {
   const admin = cluster.client();
   const namespace = 'large';
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -171,7 +171,7 @@ it('is listed whole where one answer could not hold it', async () => {
   expect(items).toHaveLength(9);
 });
 
-it('is converted no further when nobody waits for the list any more', async () => {
+it('stops converting a list when the client disconnects', async () => {
   const admin = cluster.client();
   const namespace = 'left';
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -193,7 +193,7 @@ it('is converted no further when nobody waits for the list any more', async () =
   hook.answer = answer;
 });
 
-it('is answered in the stored version when the webhook fails, and not in the other', async () => {
+it('serves only the storage version while the webhook fails', async () => {
   const admin = cluster.client();
   await admin.create(host('v1', 'four', { host: 'a', port: '1' }));
   const { answer } = hook;
@@ -213,7 +213,7 @@ it('is answered in the stored version when the webhook fails, and not in the oth
   expect(await admin.get(host('v2', 'four'))).toMatchObject({ spec: { address: 'a:1' } });
 });
 
-it('is watched only where it can be converted: who begins is told why not', async () => {
+it('rejects a new watch with 429 while conversion fails', async () => {
   const admin = cluster.client();
   const namespace = 'unread';
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -234,11 +234,12 @@ it('is watched only where it can be converted: who begins is told why not', asyn
   expect(await watch().next()).toMatchObject({ value: { type: 'ADDED' } });
 });
 
-it('is answered as it is read: converted there and back, also at /status', async () => {
+it('converts write responses back from the storage version, and converts /status reads', async () => {
   const admin = cluster.client();
   const { answer } = hook;
   hook.answer = (review) => {
-    const { objects } = review.request as unknown as { objects: KubeObject[] }; // as: what the server sends
+    // Safe because the server sends a ConversionReview.
+    const { objects } = review.request as unknown as { objects: KubeObject[] };
     for (const { apiVersion, metadata } of objects)
       metadata.annotations = { ...metadata.annotations, from: apiVersion };
     return converted(review);
@@ -257,7 +258,7 @@ it('is answered as it is read: converted there and back, also at /status', async
   expect(await status.get()).toMatchObject({ spec: { address: 'a:2' } });
 });
 
-it('is selected by the fields of the version that is asked for', async () => {
+it('supports the selectable fields of the requested version', async () => {
   const admin = cluster.client();
   const namespace = 'fields';
   await admin.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
@@ -278,7 +279,7 @@ it('is selected by the fields of the version that is asked for', async () => {
   const watch = admin.watch(kind, { fieldSelector, resourceVersion })[Symbol.asyncIterator]();
   const next = async (): Promise<string> => {
     const { type, object } = ((await watch.next()) as IteratorYieldResult<WatchEvent<KubeObject>>)
-      .value; // as: it goes on
+      .value; // Safe because the watch is still open.
     return `${type} ${object.metadata.name} ${JSON.stringify(object['spec'])}`;
   };
   const first = next();
@@ -291,7 +292,7 @@ it('is selected by the fields of the version that is asked for', async () => {
   expect((await admin.list(kind)).items.map((item) => item.metadata.name)).toEqual(['two']);
 });
 
-it('is not deleted in a version that it cannot be converted to', async () => {
+it('fails a delete in a version that the object cannot be converted to', async () => {
   const admin = cluster.client();
   await admin.create(host('v1', 'five', { host: 'a', port: '1' }));
   const { answer } = hook;
@@ -304,7 +305,7 @@ it('is not deleted in a version that it cannot be converted to', async () => {
   hook.answer = answer;
 });
 
-it('an object that holds much does not keep the others from being read in another version', async () => {
+it('lists objects in another version when one has a long string of commas', async () => {
   const admin = cluster.client();
   const long = ','.repeat(300_000);
   const made = await admin.create(host('v1', 'long', { host: long, port: '1' }));

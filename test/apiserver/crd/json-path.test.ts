@@ -1,4 +1,4 @@
-// JSONPath as printer columns write it.
+// Tests the JSONPath dialect of CRD printer columns.
 import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { JsonPathError, parseJsonPath, PathSteps } from '../../../apiserver/crd/json-path.js';
@@ -22,7 +22,7 @@ const object = {
 
 const found = (path: string): unknown => parseJsonPath(path)(object);
 
-describe('a JSON path', () => {
+describe('JSONPath', () => {
   it.each([
     ['.metadata.name', ['a']],
     ['$.metadata.name', ['a']],
@@ -49,11 +49,11 @@ describe('a JSON path', () => {
     expect(found(path)).toEqual(values);
   });
 
-  it('is the whole object when it is a dot', () => {
+  it('returns the whole object for a single dot', () => {
     expect(found('.')).toEqual([object]);
   });
 
-  it.each(['.a[', '.a[x]', '.a[?(@.b==c)]', `.${'a'.repeat(5_000)}`])('refuses %.20s', (path) => {
+  it.each(['.a[', '.a[x]', '.a[?(@.b==c)]', `.${'a'.repeat(5_000)}`])('rejects %.20s', (path) => {
     expect(() => parseJsonPath(path)).toThrow(JsonPathError);
   });
 
@@ -61,13 +61,13 @@ describe('a JSON path', () => {
     depth === 0 ? 'leaf' : Object.fromEntries(['a', 'b', 'c'].map((key) => [key, tree(depth - 1)]));
   const chain = (depth: number): Json => (depth === 0 ? 'leaf' : { a: chain(depth - 1) });
 
-  it('that asks for the same again and again finds nothing new', () => {
+  it('collapses repeated recursive descent', () => {
     expect(parseJsonPath('......nope')(chain(900))).toEqual([]);
     expect(parseJsonPath('....a')(chain(2))).toEqual(parseJsonPath('..a')(chain(2)));
   });
 
   it.each(['..[*]'.repeat(800), '..a'.repeat(1_300), '[*][*]..[?(@..a==1)]', '..[?(@..a)]'])(
-    '%.20s looks at so many values and no more',
+    '%.20s stops at the step limit',
     (path) => {
       const steps = new PathSteps(50_000);
       expect(parseJsonPath(path)([tree(7), Array(10_000).fill(chain(20))], steps)).toEqual([]);

@@ -1,4 +1,4 @@
-// Cells of custom printer columns, and the values selectors compare.
+// Tests additionalPrinterColumns and selectableFields.
 import { describe, expect, it } from '@jest/globals';
 import { customColumns, selectableField } from '../../../apiserver/crd/printer-columns.js';
 
@@ -37,7 +37,7 @@ describe('a custom column', () => {
     expect(cell(type, path)).toEqual(shown);
   });
 
-  it('stands after NAME; without any there is AGE', () => {
+  it('follows the Name column; the default column is Age', () => {
     expect(customColumns([column('string', '.a')]).map(({ name }) => name)).toEqual(['Name', 'X']);
     expect(customColumns([]).map(({ name, type }) => [name, type])).toEqual([
       ['Name', 'string'],
@@ -46,8 +46,8 @@ describe('a custom column', () => {
   });
 });
 
-describe('a row of hundreds of columns', () => {
-  it('shows what it could find in the steps of one row', () => {
+describe('a row with hundreds of columns', () => {
+  it('has null cells once the step limit of the row is reached', () => {
     const wide = {
       metadata: {},
       spec: Object.fromEntries(Array.from({ length: 900 }, (_, n) => [`k${n}`, n])),

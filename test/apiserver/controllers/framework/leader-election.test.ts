@@ -1,5 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { whileLeading, type Leadership } from '../../../../apiserver/controllers/framework/leader-election.js';
+import {
+  whileLeading,
+  type Leadership,
+} from '../../../../apiserver/controllers/framework/leader-election.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
 class Office implements Leadership {
@@ -42,8 +45,8 @@ function duty(fails: readonly string[] = []) {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-describe('a duty of the leader', () => {
-  it('begins with each term, ends with it, and never runs twice at a time', async () => {
+describe('a leader-only task', () => {
+  it('starts and stops with each term and never runs twice concurrently', async () => {
     const { office, terms, run } = duty();
     await run();
     expect(terms).toHaveLength(0);
@@ -55,7 +58,7 @@ describe('a duty of the leader', () => {
     expect(terms.map((term) => term.aborted)).toEqual([true, false]);
   });
 
-  it('is tried again when it cannot begin, unless the term is over', async () => {
+  it('is retried after a failed start while the term lasts', async () => {
     const { office, clock, terms, failures, run } = duty(['no quorum', 'no quorum']);
     office.set(true);
     await run();
@@ -70,7 +73,7 @@ describe('a duty of the leader', () => {
     expect(terms).toHaveLength(3);
   });
 
-  it('ends with the server', async () => {
+  it('stops when the server shuts down', async () => {
     const { office, lifetime, terms, run } = duty();
     office.set(true);
     await run();

@@ -1,5 +1,5 @@
-// Leadership by lease over a store with a clock that the test moves: one leader at a time, a successor when it ends, and
-// nobody who still believes in a lease that may have run out.
+// Tests lease-based leader election with a fake clock: there is at most one leader, a successor
+// takes over, and a leader steps down before its lease can expire.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import {
   leadByLease,
@@ -32,7 +32,7 @@ const settle = async (): Promise<void> => {
   for (let i = 0; i < 30; i++) await new Promise((resolve) => setImmediate(resolve));
 };
 
-/** In steps, since what one task starts is due later. */
+/** Advances the clock in small steps, because timers schedule further timers. */
 const pass = async (ms: number): Promise<void> => {
   for (let passed = 0; passed < ms; passed += 500) {
     clock.advance(500);
@@ -57,7 +57,7 @@ const holder = async (): Promise<string | undefined> => {
   return kvs[0] && new TextDecoder().decode(kvs[0].value);
 };
 
-/** The same store over a link that can be cut: questions fail then, and watches are silent. */
+/** Wraps the store so that its requests time out while `isPartitioned` is set. */
 const overLink = (): KeyValueStore => {
   const guard = <T>(ask: () => Promise<T>): Promise<T> =>
     isCut ? Promise.reject(new StoreError('timeout')) : ask();
@@ -74,7 +74,7 @@ const overLink = (): KeyValueStore => {
   };
 };
 
-it('makes one of two servers leader, for as long as it runs', async () => {
+it('elects one of two servers and keeps it as leader', async () => {
   const [one, two] = [start('one'), start('two')];
   await settle();
   expect([one, two].filter(({ leadership }) => leadership.isLeader)).toHaveLength(1);
@@ -97,7 +97,7 @@ it('hands over at once when the leader resigns', async () => {
   expect(await holder()).toBe('two');
 });
 
-it('tells who listens of each change', async () => {
+it('notifies listeners of each leadership change', async () => {
   const one = start('one');
   const told: boolean[] = [];
   one.leadership.onChange(() => told.push(one.leadership.isLeader));
@@ -107,7 +107,7 @@ it('tells who listens of each change', async () => {
   expect(told).toEqual([true, false]);
 });
 
-it('stops leading before its lease can expire, and only then another leads', async () => {
+it('steps down before its lease can expire and another server takes over', async () => {
   const one = start('one', overLink());
   await settle();
   const two = start('two');
@@ -126,7 +126,7 @@ it('stops leading before its lease can expire, and only then another leads', asy
   expect([one.leadership.isLeader, two.leadership.isLeader]).toEqual([false, true]);
 });
 
-it('gives way when somebody deletes its key', async () => {
+it('steps down and campaigns again when its key is deleted', async () => {
   const one = start('one');
   await settle();
   const told: boolean[] = [];

@@ -1,10 +1,10 @@
-// What the log hears of work that goes on failing.
+// Tests how the work queue retries and reports items that keep failing.
 import { expect, it } from '@jest/globals';
 import type { ControllerContext } from '../../../../apiserver/controllers/framework/types.js';
 import { WorkQueue } from '../../../../apiserver/controllers/framework/work-queue.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-it('tells once what keeps failing, and what that is about', async () => {
+it('reports a persistently failing item once, with its key', async () => {
   const clock = new SteppedClock(0);
   const told: unknown[] = [];
   const report: ControllerContext['report'] = (error, about) => told.push([about, String(error)]);
@@ -22,7 +22,7 @@ it('tells once what keeps failing, and what that is about', async () => {
   expect(told).toEqual([['secrets/team/kept', 'Error: not yet']]);
 });
 
-it('tries once more, however often what fails was changed', async () => {
+it('schedules one retry no matter how often a failing item is added', async () => {
   const clock = new SteppedClock(0);
   const { signal } = new AbortController();
   let tries = 0;

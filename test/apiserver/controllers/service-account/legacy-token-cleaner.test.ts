@@ -1,4 +1,5 @@
-// Tokens of before 1.24 that nobody uses: off after a year, gone after another. A day takes some milliseconds here.
+// Unused ServiceAccount tokens from before 1.24 are invalidated after one year and deleted after
+// another. The test shortens the daily interval to a few milliseconds.
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../../apiserver/index.js';
 import { systemClock } from '../../../../runtime/clock.js';
@@ -12,7 +13,7 @@ const secret = (name: string) => ({
   type: 'kubernetes.io/service-account-token',
 });
 
-it('a forgotten token goes in two steps; one that is used, mounted or made by somebody stays', async () => {
+it('invalidates, then deletes an unused token; keeps used, mounted and manually created ones', async () => {
   let laterMs = 0;
   const cluster = await start({
     clock: {
