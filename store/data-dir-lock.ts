@@ -1,15 +1,15 @@
-// FolderLock: a folder held by one process at a time, also when processes do not see each other's ids (containers that share
-// a volume). It lives exactly as long as its owner: the system gives it back when the process ends, however it ends.
+// An exclusive directory lock that works across PID namespaces, such as containers that share a
+// volume. The OS releases it when the owning process exits for any reason.
 //
-// macOS, BSD and Windows lock a file as they open it. Linux offers Node nothing of the kind, so there the lock is a Unix
-// socket that listens in the folder: who can be connected to is alive. Whoever wants the folder
+// macOS, BSD and Windows can lock a file on open. Node.js has no equivalent on Linux, so there the
+// lock is a Unix socket in the directory, and a successful connect proves that its owner is alive.
+// A contender first listens under a temporary name and renames the socket to publish it. It then
+// probes the other sockets and deletes the stale ones. At most one live contender wins.
 //
-//   1. listens under a name of his own, and only then gives it a name that others look for,
-//   2. looks at all other names: those that nobody listens on are left by the dead, and go; of the others one at most wins.
-//
-// Of two who want it at least one sees the other, since each looks after he can be seen. Who is not decided yet keeps the
-// connection open and says on it when he has the folder; closing it means that he gave up. A lower name waits for what
-// becomes of a higher one, a higher name gives way to a lower one and waits without a name: nobody waits in a circle.
+// Of two contenders at least one sees the other, because each probes after publishing. An undecided
+// contender holds the probe connection open, writes to it on winning and closes it on withdrawing.
+// A lower name waits for the outcome of a higher name, and a higher name withdraws before it waits
+// for a lower name, so there is no deadlock.
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
@@ -20,19 +20,22 @@ export interface FolderLock {
   readonly release: () => void;
 }
 
-/** Somebody else has the folder; `owner` in words. */
+/** The result when another process holds the lock. `owner` describes that process. */
 export interface TakenFolder {
   readonly owner: string;
 }
 
-/** Errors: what the system says. */
+/** Locks a directory or reports its current owner. Rejects with the system error on I/O failure. */
 export async function lockFolder(folder: string): Promise<FolderLock | TakenFolder> {
   const flag = lockingFlags[process.platform];
   const lock = flag === undefined ? await lockBySocket(folder) : lockByFile(folder, flag);
   return 'owner' in lock ? lock : { release: once(lock.release) };
 }
 
-/** A start that fails gives the lock back in more than one place; by the second time a file's number may be another's. */
+/**
+ * Makes `release` idempotent. A failed startup releases the lock more than once, and by the second
+ * call the file descriptor may have been reused.
+ */
 function once(release: () => void): () => void {
   let isHeld = true;
   return () => {
@@ -42,7 +45,7 @@ function once(release: () => void): () => void {
   };
 }
 
-/** O_EXLOCK | O_NONBLOCK of the BSDs; UV_FS_O_EXLOCK, which libuv makes an open without sharing. */
+/** O_EXLOCK | O_NONBLOCK on the BSDs. Windows uses UV_FS_O_EXLOCK, an open without sharing. */
 const bsdFlags = 0x20 | 0x04;
 const lockingFlags: Partial<Record<NodeJS.Platform, number>> = {
   darwin: bsdFlags,
@@ -76,7 +79,9 @@ function lockByFile(folder: string, flag: number): FolderLock | TakenFolder {
 
 const namePattern = /^lock-[0-9a-f]{16}$/;
 const newPattern = /^lock-[0-9a-f]{16}\.new$/;
-/** A process that is stopped (SIGSTOP) is alive and says nothing. */
+/**
+ * Bounds the wait for a suspended (SIGSTOP) process, which accepts connections but never replies.
+ */
 const answerMaxMs = 10_000;
 const looksMax = 10;
 const goneCodes: readonly unknown[] = ['ECONNREFUSED', 'ENOENT'];
@@ -84,7 +89,10 @@ const cutCodes: readonly unknown[] = ['ECONNRESET', 'EPIPE'];
 const triesMax = 100;
 const someone = 'another process';
 
-/** What file systems say that know no sockets (shared folders of virtual machines, FAT). libuv says EACCES for ENOENT. */
+/**
+ * Errors from file systems without Unix sockets, such as VM shared folders and FAT. libuv reports
+ * ENOENT as EACCES.
+ */
 const noSocketCodes: readonly unknown[] = ['EPERM', 'EOPNOTSUPP', 'ENOTSUP', 'EINVAL', 'EACCES'];
 
 async function lockBySocket(folder: string): Promise<FolderLock | TakenFolder> {
@@ -93,7 +101,7 @@ async function lockBySocket(folder: string): Promise<FolderLock | TakenFolder> {
   } catch (error) {
     if (!noSocketCodes.includes(codeOf(error))) throw error;
   }
-  // Then it is held against those who share the folder for temporary files.
+  // Fall back to a lock that only excludes processes with the same temporary directory.
   const { dev, ino } = fs.statSync(folder);
   const elsewhere = join(tmpdir(), `frontdesk-lock-${dev}-${ino}`);
   fs.mkdirSync(elsewhere, { recursive: true, mode: 0o700 });
@@ -102,7 +110,7 @@ async function lockBySocket(folder: string): Promise<FolderLock | TakenFolder> {
 
 async function lockInside(folder: string): Promise<FolderLock | TakenFolder> {
   const fd = fs.openSync(folder, 'r');
-  // The system cuts the paths of sockets after 107 bytes; this one is always short.
+  // Socket paths are truncated after 107 bytes. The /proc path is always short enough.
   const place = fs.existsSync(`/proc/self/fd/${fd}/.`) ? `/proc/self/fd/${fd}` : folder;
   let result: FolderLock | TakenFolder | undefined;
   try {
@@ -124,12 +132,12 @@ async function lockInside(folder: string): Promise<FolderLock | TakenFolder> {
   };
 }
 
-/** One who wants the folder, or has it. */
+/** This process's attempt to acquire the lock, or the lock once acquired. */
 class Claim {
   readonly #place: string;
   readonly #name: string;
   readonly #server: Server;
-  /** Those who wait for what becomes of it. */
+  /** Connections from contenders that are waiting for the outcome. */
   readonly #waiting = new Set<Socket>();
   #isOwner = false;
 
@@ -145,7 +153,7 @@ class Claim {
     });
   }
 
-  /** Undefined: somebody took it for a dead one's in the moment before it could be heard. */
+  /** Returns undefined if another contender deleted the socket as stale before it was listening. */
   static async make(place: string): Promise<Claim | undefined> {
     const name = `lock-${randomBytes(8).toString('hex')}`;
     const claim = new Claim(place, name);
@@ -164,7 +172,7 @@ class Claim {
     }
   }
 
-  /** Undefined: nobody has it, try again. */
+  /** Returns undefined if no process holds the lock and the caller should retry. */
   async decide(): Promise<FolderLock | TakenFolder | undefined> {
     for (const name of fs.readdirSync(this.#place).sort()) {
       const isOther = namePattern.test(name) && name !== this.#name;
@@ -174,7 +182,7 @@ class Claim {
         fs.rmSync(join(this.#place, name), { force: true });
         continue;
       }
-      // Not to be seen yet: it will see this one.
+      // That contender has not published its socket yet, so it will see this one when it probes.
       if (!isOther) {
         rival.leave();
         continue;
@@ -205,7 +213,10 @@ class Claim {
   }
 }
 
-/** Undefined: it gave up. One without room for another connection cuts it, too, but still listens. */
+/**
+ * Returns undefined if the contender withdrew. A process that cannot accept more connections also
+ * closes them, so a close is confirmed by reconnecting.
+ */
 async function ownerOf(first: Rival, path: string): Promise<string | undefined> {
   let rival = first;
   for (let looks = 1; looks <= looksMax; looks++) {
@@ -218,7 +229,7 @@ async function ownerOf(first: Rival, path: string): Promise<string | undefined> 
   return someone;
 }
 
-/** Another claim, as a connection to it. */
+/** A probe connection to another contender. */
 class Rival {
   readonly isAlive: Promise<boolean>;
   readonly #socket: Socket;
@@ -235,7 +246,8 @@ class Rival {
       });
       this.#socket.on('error', (error) => {
         const isDead = goneCodes.includes(codeOf(error));
-        // Anything else (no permission, too many wait there) comes from one who lives and cannot be asked.
+        // Any other error (no permission, full backlog) means a live process that cannot be
+        // queried.
         const isCut = isConnected || cutCodes.includes(codeOf(error));
         if (!isDead && !isCut) this.#told = someone;
         resolve(!isDead);
@@ -249,7 +261,9 @@ class Rival {
     });
   }
 
-  /** In words, once it has the folder; undefined: it gave up. */
+  /**
+   * Resolves to the contender's description once it holds the lock, or to undefined if it withdrew.
+   */
   owner(): Promise<string | undefined> {
     const socket = this.#socket;
     return new Promise((resolve) => {
@@ -273,7 +287,7 @@ class Rival {
   }
 }
 
-/** A process id says little to those who count theirs from another one on. */
+/** Includes the hostname, because a PID alone is ambiguous across PID namespaces. */
 const selfInWords = (): string => `process ${process.pid} on ${hostname()}`;
 
 const codeOf = (error: unknown): unknown =>

@@ -1,4 +1,4 @@
-// DataFolder: the member's folder on disk, held by one process at a time (data-dir-lock.ts).
+// Creates and locks a member's data directory, so that only one process uses it at a time.
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { lockFolder } from './data-dir-lock.js';
@@ -6,11 +6,14 @@ import { lockFolder } from './data-dir-lock.js';
 export class DataFolderError extends Error {
   constructor(message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });
-    this.name = 'DataFolderError';
+    this.name = 'DataDirError';
   }
 }
 
-/** Makes the folder when missing and takes its lock; the returned function gives it back. Errors: DataFolderError. */
+/**
+ * Creates the directory if needed, locks it and returns a function that releases the lock.
+ * @throws DataDirError if the directory is not writable or is in use.
+ */
 export async function lockDataFolder(folder: string): Promise<() => void> {
   try {
     makeFolder(folder);
@@ -28,8 +31,9 @@ export async function lockDataFolder(folder: string): Promise<() => void> {
 }
 
 /**
- * As mkdir -p, by default readable by its owner only. Node's own recursive mkdir spins for ever where a folder exists
- * but takes no entries and says ENOENT (/proc); here the second refusal is the system's error.
+ * Works like `mkdir -p`, with owner-only access by default. Node's recursive mkdir loops forever
+ * when a parent exists but returns ENOENT for new entries (/proc). This version throws on the
+ * second ENOENT.
  */
 export function makeFolder(path: string, mode = 0o700): void {
   try {
@@ -50,19 +54,19 @@ function makeLastFolder(path: string, mode: number): void {
   }
 }
 
-/** A file is refused (ENOTDIR), as by everything that would be done in it. */
+/** Throws ENOTDIR if the path is a regular file. */
 function requireFolder(path: string): void {
   fs.opendirSync(path).closeSync();
 }
 
-/** What earlier builds wrote into the file `lock`. */
+/** The contents of the `lock` file that earlier versions wrote. */
 interface OlderLock {
   readonly pid: number;
-  /** Clock ticks since boot, where the system tells (Linux); tells a re-used process id apart. */
+  /** The process start time in clock ticks since boot (Linux only). Detects PID reuse. */
   readonly started: string;
 }
 
-/** A server of before there were sockets may still run here. What it left when it ended goes. */
+/** Detects a running earlier version that uses the PID lock file, and removes a stale file. */
 function olderOwner(folder: string): string | undefined {
   const path = join(folder, 'lock');
   const lock = readOlderLock(path);
@@ -73,7 +77,7 @@ function olderOwner(folder: string): string | undefined {
 
 function readOlderLock(path: string): OlderLock | undefined {
   try {
-    // as: our own file; anything else in it fails the liveness check below.
+    // Safe because frontdesk writes this file, and other contents fail the liveness check.
     return JSON.parse(fs.readFileSync(path, 'utf8')) as OlderLock;
   } catch {
     return undefined;
@@ -92,14 +96,17 @@ function isAlive(owner: OlderLock): boolean {
 function startTimeOf(pid: number): string {
   try {
     const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // Field 22; the command name (field 2) may hold blanks, so count from its closing parenthesis.
+    // Field 22. The command name (field 2) may contain spaces, so count from its closing
+    // parenthesis.
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
   } catch {
     return '';
   }
 }
 
-/** The system error's code (ENOENT, EEXIST, ...); by shape, since errors may come from another realm. */
+/**
+ * Returns the system error code. Avoids instanceof, because the error may come from another realm.
+ */
 function codeOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined;
   return typeof error.code === 'string' ? error.code : undefined;
@@ -107,7 +114,7 @@ function codeOf(error: unknown): string | undefined {
 
 const isCode = (error: unknown, code: string): boolean => codeOf(error) === code;
 
-/** `EACCES: permission denied`; what was tried and where is in the sentence around it. */
+/** Formats an error as `EACCES: permission denied`. The caller adds the operation and the path. */
 const reasonOf = (error: unknown): string =>
   codeOf(error) === undefined
     ? String(error)

@@ -1,7 +1,7 @@
-// StoreError: every failure the store reports to its callers, with etcd's text and gRPC status number.
-// Clients of etcd match on the text, so the table is the contract (source: etcd v3.6 rpctypes).
+// The errors that the store reports, with etcd's messages and gRPC status codes. etcd clients match
+// on the message, so it must equal the one in etcd v3.6 rpctypes.
 
-/** code -> [gRPC status, etcd's message]. */
+/** Maps each error code to its gRPC status and etcd message. */
 const table = {
   'key-not-provided': [3, 'etcdserver: key is not provided'],
   'key-not-found': [3, 'etcdserver: key not found'],
@@ -61,24 +61,35 @@ const table = {
   ],
   unhealthy: [14, 'etcdserver: unhealthy cluster'],
   'watch-overflow': [1, 'etcdserver: watch canceled'],
-  // Missing from etcd's own map of errors to codes: these go out as Unknown, with the text alone.
+  // etcd has no gRPC status mapping for these errors and sends them as Unknown.
   'too-many-requests': [2, 'etcdserver: too many requests'],
   'not-enough-started': [
     2,
     'etcdserver: re-configuration failed due to not enough started members',
   ],
   'no-password-user': [2, 'auth: authentication failed, password was given for no password user'],
-  // The log of an earlier version can hold a library call with an argument of the wrong type.
+  // A WAL from an earlier version can contain a library call with an argument of the wrong type.
   'malformed-command': [2, 'etcdserver: request has a field of the wrong type'],
   'name-too-long': [2, 'auth: user or role name exceeds 32768 bytes'],
   'password-too-long': [2, 'bcrypt: password length exceeds 72 bytes'],
 } as const satisfies Record<string, readonly [number, string]>;
 
+/** Identifies the cause of a {@link StoreError}. */
 export type StoreErrorCode = keyof typeof table;
 
+/**
+ * An error from a store operation. `message` is etcd's message for `code`.
+ *
+ * @example
+ *   try {
+ *     await store.compact(revision);
+ *   } catch (error) {
+ *     if (!(error instanceof StoreError) || error.code !== 'compacted') throw error;
+ *   }
+ */
 export class StoreError extends Error {
   readonly code: StoreErrorCode;
-  /** For 'compacted' from a watch or a range: the revision compacted at. */
+  /** For a `compacted` error from a watch or a range, the compaction revision if it is known. */
   readonly compactRevision: number | undefined;
 
   constructor(code: StoreErrorCode, options?: { cause?: unknown; compactRevision?: number }) {
@@ -88,17 +99,19 @@ export class StoreError extends Error {
     this.compactRevision = options?.compactRevision;
   }
 
+  /** The gRPC status code that etcd uses for this error. */
   get grpcStatus(): number {
     return table[this.code][0];
   }
 }
 
-export const storeErrorCodes = Object.keys(table) as StoreErrorCode[]; // as: Object.keys forgets the key type
+// Safe because these are the table's keys.
+export const storeErrorCodes = Object.keys(table) as StoreErrorCode[];
 
-/** Nobody was there to ask: unlike a StoreError, no server's answer. */
+/** No etcd server could be reached. A StoreError, by contrast, represents a server's response. */
 export class UnreachedError extends Error {
   constructor(url: string, cause: unknown) {
     super(`no etcd answers at ${url}`, { cause });
-    this.name = 'UnreachedError';
+    this.name = 'EtcdUnreachableError';
   }
 }

@@ -1,6 +1,6 @@
-// etcd's whole API over one member, put together: on the client URLs gRPC with elections and locks, the JSON gateway and
-// the pages about the member; those pages alone on the metrics URLs. Loaded when URLs are served, and not before: see
-// index.ts.
+// Assembles the etcd API for one member. Client URLs serve gRPC (including elections and locks),
+// the JSON gateway, health and metrics. Metrics URLs serve only health and metrics. This module is
+// loaded lazily, when URLs are served.
 import { Gateway } from './etcd-server/http/gateway.js';
 import { httpHandler } from './etcd-server/http/handler.js';
 import { startPagesServer } from './etcd-server/http/metrics-server.js';
@@ -27,24 +27,30 @@ export type { EtcdServer } from './etcd-server/server.js';
 export interface EtcdApiOptions extends Omit<EtcdServerOptions, 'more' | 'http' | 'metrics'> {
   /** etcd --listen-metrics-urls: /metrics, /health and the like, without gRPC and the gateway. */
   readonly listenMetricsUrls?: readonly string[];
-  /** etcd --listen-client-http-urls: all but gRPC is served here, and not on the client URLs any more. */
+  /**
+   * etcd --listen-client-http-urls: serves all non-gRPC requests here instead of on the client
+   * URLs.
+   */
   readonly listenHttpUrls?: readonly string[];
   /** etcd --enable-grpc-gateway; default true. */
   readonly hasGateway?: boolean;
-  /** etcd --host-whitelist: what Host may name on http URLs; absent or with `*`: anything. */
+  /** etcd --host-whitelist: allowed Host values on http URLs. Absent or `*` allows any host. */
   readonly hostWhitelist?: readonly string[];
 }
 
 export interface EtcdApi extends EtcdServer {
-  /** As given, with the ports that were taken. */
+  /** The configured URLs, with the ports that were bound. */
   readonly metricsUrls: readonly string[];
   readonly httpUrls: readonly string[];
 }
 
-/** A monitor has one or two connections; this is far more, and bounds what strangers take. */
+/** Bounds unauthenticated connections to the metrics URLs. A scraper needs only one or two. */
 const monitorsMax = 1000;
 
-/** Errors: those of listenTo: TypeError for a URL, or what the system says (EADDRINUSE); then nothing is left open. */
+/**
+ * Starts all listeners. If one fails, the others are closed.
+ * @throws TypeError for an invalid URL, or a system error such as EADDRINUSE.
+ */
 export async function startEtcdApi(node: StoreNode, options: EtcdApiOptions): Promise<EtcdApi> {
   const counts = new EtcdMetrics();
   const serverOptions = {
@@ -118,11 +124,11 @@ function metricsOf(node: StoreNode, counts: EtcdMetrics): readonly MetricFamily[
   ];
 }
 
-/** A web page of somewhere else cannot talk to this server by giving its own name this server's address (DNS rebinding). */
+/** Rejects unlisted Host headers, to protect against DNS rebinding. */
 function onlyHosts(hosts: readonly string[] | undefined, handler: HttpHandler): HttpHandler {
   if (hosts === undefined || hosts.length === 0 || hosts.includes('*')) return handler;
   return (request, response) => {
-    // HTTP/2 names it elsewhere.
+    // HTTP/2 uses `:authority` instead of Host.
     const { host: named = request.headers[':authority'] ?? '' } = request.headers;
     const host = String(named).replace(/:\d+$/, '');
     if ('encrypted' in request.socket || hosts.includes(host)) handler(request, response);

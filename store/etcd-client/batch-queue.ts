@@ -1,4 +1,4 @@
-// BatchQueue: what a watch has received and its consumer has not taken yet. Marks of progress are folded together.
+// Buffers watch batches until the consumer takes them. Consecutive progress batches are coalesced.
 import type { WatchBatch } from '../kv.js';
 
 export class BatchQueue {
@@ -28,7 +28,9 @@ export class BatchQueue {
     this.#wake();
   }
 
-  /** With an error: thrown once the queue is empty. Without: the queue is empty now. */
+  /**
+   * Ends the queue. An error is thrown after the queue drains. Without one, the queue is cleared.
+   */
   end(error?: unknown): void {
     if (this.#end) return;
     this.#end = error === undefined ? {} : { error };
@@ -40,7 +42,7 @@ export class BatchQueue {
     this.#wake();
   }
 
-  /** Undefined: ended. One consumer at a time. */
+  /** Resolves to undefined when the queue has ended. Supports one consumer at a time. */
   async take(): Promise<WatchBatch | undefined> {
     for (;;) {
       const batch = this.#batches[this.#head];

@@ -1,8 +1,8 @@
-// CompactRevision: the revision below which an etcd's history is gone. No request tells it, but reading at a revision
-// shows whether it is kept; that it has not moved since the last time costs one read.
+// Finds an etcd's compaction revision. No RPC reports it, so this module does a binary search with
+// historical reads. If it has not changed since the last search, one read is enough.
 import type { Revision } from '../kv.js';
 
-/** Whether history is kept at this revision. */
+/** Reports whether the revision is still readable, that is, not compacted. */
 export type IsKept = (revision: Revision) => Promise<boolean>;
 
 export class CompactRevision {
@@ -12,9 +12,9 @@ export class CompactRevision {
     this.#known = Math.max(this.#known, revision);
   }
 
-  /** `current` is always kept. */
+  /** `current` must be a readable revision. */
   async find(current: Revision, isKept: IsKept): Promise<Revision> {
-    // At 0 one would read the present. An etcd from a backup may be behind what was known.
+    // Revision 0 would read the latest state. A restored etcd may be behind the cached value.
     const from = Math.min(this.#known, current);
     if (from === 0 ? current <= 1 || (await isKept(1)) : await isKept(from)) return from;
     let gone = Math.max(1, from);

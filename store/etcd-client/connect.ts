@@ -1,4 +1,4 @@
-// connectEtcd: the client of a real etcd. Read next: etcd-store.ts.
+// Connects to an external etcd cluster and returns it as a KeyValueStore.
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { KeyValueStore } from '../kv.js';
@@ -12,7 +12,7 @@ export type { EtcdClientTls } from './endpoint.js';
 export type { EtcdUser } from './token.js';
 
 export interface EtcdClientOptions {
-  /** `http://host:port`, `https://…`, `host:port` or `unix://path`: servers of one cluster. */
+  /** Members of one cluster: `http://host:port`, `https://…`, `host:port` or `unix://path`. */
   readonly endpoints: readonly string[];
   readonly tls?: EtcdClientTls;
   readonly user?: EtcdUser;
@@ -22,21 +22,24 @@ export interface EtcdClientOptions {
    */
   readonly prefix?: string;
   readonly clock?: Clock;
-  /** Ends the wait for the first answer. */
+  /** Aborts the wait for the first response. */
   readonly signal?: AbortSignal;
-  /** How long to wait for the first answer. Default 10 s. */
+  /** How long to wait for the first response. Default 10 s. */
   readonly connectMaxMs?: number;
-  /** The longest a request takes. Default 10 s: an etcd gives up after 7. */
+  /** The request timeout. Default 10 s, which is longer than etcd's own 7 s. */
   readonly requestMaxMs?: number;
-  /** How long a request looks for a server that can be reached. Default 2.5 s. */
+  /** How long a request keeps retrying while no endpoint is reachable. Default 2.5 s. */
   readonly unreachableMaxMs?: number;
 }
 
 const retryMs = 200;
-/** What an etcd that is still starting says, or nobody says. */
+/** Errors that occur while etcd is starting or unreachable. */
 const passingCodes: readonly string[] = ['stopped', 'timeout', 'no-leader', 'leader-changed'];
 
-/** Resolves when a server has answered. Rejects with TypeError (an endpoint is no URL) or StoreError ('stopped', …). */
+/**
+ * Resolves when a server has responded.
+ * @throws TypeError if an endpoint is not a URL, or StoreError (such as `stopped`).
+ */
 export async function connectEtcd(options: EtcdClientOptions): Promise<KeyValueStore> {
   const clock = options.clock ?? systemClock;
   const endpoints = new Endpoints(

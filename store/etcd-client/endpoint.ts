@@ -17,7 +17,7 @@ export interface EtcdClientTls {
 const keepaliveMs = 30_000;
 const keepaliveTimeoutMs = 10_000;
 const reconnectMs = { min: 100, max: 1_000 };
-/** How long a call waits for a connection that is being made. */
+/** How long a call waits for a pending connection. */
 const connectMaxMs = 2_000;
 
 export class Endpoint {
@@ -39,10 +39,10 @@ export class Endpoint {
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
       'grpc.initial_reconnect_backoff_ms': reconnectMs.min,
       'grpc.max_reconnect_backoff_ms': reconnectMs.max,
-      // Ranges of a whole registry come in one message.
+      // A range over the whole registry arrives as one message.
       'grpc.max_receive_message_length': -1,
       'grpc.max_send_message_length': -1,
-      // Whether to repeat a call is decided in retrying-client.ts.
+      // retrying-client.ts decides whether to retry a call.
       'grpc.enable_retries': 0,
       'grpc.service_config_disable_resolution': 1,
       'grpc.use_local_subchannel_pool': 1,
@@ -87,7 +87,7 @@ function ipAddressOf(target: string): string | undefined {
   return host !== undefined && serverNameOf(host) === '' ? host : undefined;
 }
 
-/** `http://host:port`, `https://…`, `host:port` (secure when there are TLS options), `unix://path`. */
+/** Parses `http://host:port`, `https://…`, `unix://path` or `host:port` (TLS if `hasTls`). */
 export function parseEndpoint(
   url: string,
   hasTls: boolean,

@@ -1,12 +1,12 @@
-// Endpoints: the servers of one cluster, one of them in use. A failure there moves on to the next; a failure that comes
-// in late, from one that has been left already, moves nothing.
+// Tracks which of a cluster's endpoints is in use. A failure of the current endpoint advances to
+// the next. A late failure from a previous endpoint is ignored.
 import type { Endpoint } from './endpoint.js';
 
 export class Endpoints {
   readonly all: readonly Endpoint[];
   #turn = 0;
 
-  /** At least one. */
+  /** Throws a TypeError if `all` is empty. */
   constructor(all: readonly Endpoint[]) {
     if (all.length === 0) throw new TypeError('no etcd endpoints');
     this.all = all;

@@ -1,17 +1,18 @@
-// What a failed gRPC call means: which StoreError it is, whether the request may have been carried out, and whether
-// another endpoint may do better. etcd's clients know errors by their text, since codes are shared by many.
+// Maps a failed gRPC call to a StoreError, and decides whether the request may have been applied
+// and whether it can be retried. Like etcd's clients, it matches on the message, because many
+// errors share a status code.
 import { status } from '@grpc/grpc-js';
 import { StoreError, storeErrorCodes, type StoreErrorCode } from '../errors.js';
 
 export interface Failure {
   readonly error: StoreError;
-  /** False: the request surely had no effect. */
+  /** False if the request certainly had no effect. */
   readonly mayHaveRun: boolean;
-  /** Another try, best at another endpoint, may succeed. */
+  /** True if a retry, preferably on another endpoint, may succeed. */
   readonly isPassing: boolean;
 }
 
-/** The part of grpc-js's ServiceError that counts. */
+/** The fields of grpc-js's ServiceError that are used here. */
 export interface CallStatus {
   readonly code: status;
   readonly details: string;
@@ -19,17 +20,17 @@ export interface CallStatus {
 
 const codesByText = new Map(storeErrorCodes.map((code) => [new StoreError(code).message, code]));
 
-/** The member lost its quorum or is going down: what it had begun may still happen. */
+/** The member lost quorum or is shutting down, so the request may still be applied. */
 const uncertain: readonly StoreErrorCode[] = [
   'timeout',
   'timeout-leader-lost',
   'stopped',
   'leader-changed',
 ];
-/** Said before anything is done, and likely to be said otherwise by another member. */
+/** The member rejected the request before processing it, and another member may accept it. */
 const refusedHere: readonly StoreErrorCode[] = ['no-leader', 'learner-unsupported'];
 
-/** grpc-js's words for calls that never got onto a connection. */
+/** Matches grpc-js messages for calls that were never sent. */
 const notSent =
   /^No connection established|Stream refused by server|Waiting for LB pick|waiting for name resolution|^Name resolution failed/;
 
@@ -48,17 +49,17 @@ export function failureOf({ code, details }: CallStatus): Failure {
   if (final !== undefined) {
     return { error: new StoreError(final, { cause }), mayHaveRun: false, isPassing: false };
   }
-  // The connection broke or nobody answered in time.
+  // The connection failed or the deadline passed.
   const late = code === status.DEADLINE_EXCEEDED;
   const error = new StoreError(late ? 'timeout' : 'stopped', { cause });
   return { error, mayHaveRun: true, isPassing: true };
 }
 
-/** The code of an error text as it stands in a status or a watch's cancel reason. */
+/** Looks up the error code for a gRPC status message or a watch's cancel reason. */
 export function codeOfText(text: string): StoreErrorCode | undefined {
   const known = codesByText.get(text);
   if (known !== undefined) return known;
-  // A cancel reason holds Go's rendering of a status; some texts go on after the words we know.
+  // A cancel reason contains a status formatted by Go. Timeout messages can have a suffix.
   const description = /desc = (.*)$/s.exec(text)?.[1];
   if (description !== undefined && description !== text) return codeOfText(description);
   return text.startsWith('etcdserver: request timed out') ? 'timeout' : undefined;

@@ -1,4 +1,4 @@
-// KeyValueStore's questions as etcd's messages.
+// Converts KeyValueStore requests to etcd protobuf messages.
 import { enums } from '../etcd-server/messages.js';
 import { StoreError } from '../errors.js';
 import type * as wire from '../etcd-server/messages.js';
@@ -25,7 +25,7 @@ const orderNumbers = {
 
 const noBytes = new Uint8Array(0);
 
-/** An empty end is no end. */
+/** etcd treats an empty `range_end` as a single-key range. */
 export const rangeEndOf = ({ end = noBytes }: KeyRange): Uint8Array => end;
 
 /** Throws StoreError 'invalid-sort-option'. */
@@ -50,7 +50,7 @@ export function rangeRequest(query: RangeQuery): wire.RangeRequest {
   };
 }
 
-/** Values from outside the type: etcd 3.4 dies of them. */
+/** Rejects sort options outside the enums, because they crash etcd 3.4. */
 function checkSort(...numbers: readonly (number | undefined)[]): void {
   if (numbers.includes(undefined)) throw new StoreError('invalid-sort-option');
 }
@@ -63,7 +63,7 @@ export function txnRequest({ compare, success, failure }: Txn): wire.TxnRequest 
   };
 }
 
-/** Whether running it twice is the same as running it once. A nested txn counts as a write, as in etcd. */
+/** Reports whether a txn is safe to retry. As in etcd, a nested txn counts as a write. */
 export function isReadOnly({ success, failure }: Txn): boolean {
   return [...success, ...failure].every((op) => op.type === 'range');
 }

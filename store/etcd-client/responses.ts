@@ -1,4 +1,4 @@
-// etcd's messages as KeyValueStore's answers.
+// Converts etcd protobuf responses to KeyValueStore results.
 import { enums } from '../etcd-server/messages.js';
 import type * as wire from '../etcd-server/messages.js';
 import type { KeyValue, OpResult, RangeResult, Revision, TxnResult, WatchEvent } from '../kv.js';
@@ -18,7 +18,7 @@ export function keyValueOf(kv: wire.KeyValue): KeyValue {
 
 export function rangeResult(answer: wire.RangeResponse, revision: Revision): RangeResult {
   return {
-    // Inside a txn some versions leave the header out.
+    // Some etcd versions omit the header inside a txn.
     revision: revisionOf(answer) || revision,
     kvs: answer.kvs.map(keyValueOf),
     more: answer.more,
@@ -26,7 +26,7 @@ export function rangeResult(answer: wire.RangeResponse, revision: Revision): Ran
   };
 }
 
-/** `revision`: of the txn around it, since a nested one has an empty header. */
+/** `revision` comes from the outermost txn, because a nested txn has an empty header. */
 export function txnResult(answer: wire.TxnResponse, revision: Revision): TxnResult {
   return {
     revision,
@@ -50,7 +50,7 @@ function opResult(response: wire.ResponseOp, revision: Revision): OpResult {
   };
 }
 
-/** Undefined: no such event can come from an etcd. */
+/** Returns undefined for an event without a key-value, which etcd never sends. */
 export function watchEvent({ type, kv, prev_kv: prevKv }: wire.Event): WatchEvent | undefined {
   if (!kv) return undefined;
   return {

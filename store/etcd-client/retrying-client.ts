@@ -1,5 +1,6 @@
-// Caller: one question, one answer, over whichever endpoint gives it. What only reads is asked again, elsewhere, while
-// there is time; what writes is repeated only when it surely was not carried out, and else ends as 'timeout': nobody knows.
+// Makes unary calls with retries and endpoint failover. Reads are retried until the deadline. A
+// write is retried only if it certainly was not applied. Otherwise it fails with `timeout`, which
+// means that the outcome is unknown.
 import { setMaxListeners } from 'node:events';
 import { Metadata } from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/clock.js';
@@ -12,15 +13,15 @@ import type { Failure } from './error-mapping.js';
 import type { Token } from './token.js';
 
 export interface CallLimits {
-  /** The longest a call takes, tries and all. */
+  /** The timeout of a call, including all retries. */
   readonly requestMaxMs: number;
-  /** How long a call looks for an endpoint that can be reached. */
+  /** How long a call keeps retrying while no endpoint is reachable. */
   readonly unreachableMaxMs: number;
 }
 
-/** Between rounds over the endpoints. */
+/** The delay after every endpoint has been tried once. */
 const pauseMs = 50;
-/** Too little time for another try. */
+/** No attempt starts with less than this time left. */
 const spareMs = 20;
 
 export type Effect = 'reads' | 'writes';
@@ -33,7 +34,7 @@ export class Caller {
   readonly #closed: AbortController;
   readonly #noMetadata = new Metadata();
 
-  /** `closed`: aborted by `close`. */
+  /** `close` aborts the `closed` controller. */
   constructor(
     endpoints: Endpoints,
     token: Token | undefined,
@@ -46,7 +47,7 @@ export class Caller {
     this.#clock = clock;
     this.#limits = limits;
     this.#closed = closed;
-    setMaxListeners(0, this.closed); // every call that waits listens; that is no leak
+    setMaxListeners(0, this.closed); // Every pending call adds a listener.
   }
 
   /** Aborted once `close` was called. */
@@ -66,7 +67,7 @@ export class Caller {
     for (let attempt = 1; ; attempt++) {
       const endpoint = this.endpoints.current;
       const left = this.#limits.requestMaxMs - (this.#clock.monotonic() - start);
-      // A read that is not answered leaves time to ask somebody else.
+      // The first read attempt gets half of the time, so that another endpoint can still be tried.
       const deadlineMs = effect === 'reads' && attempt === 1 ? left / 2 : left;
       const answer = await this.#attempt(endpoint, method, bytes, deadlineMs);
       if ('response' in answer) return answer.response;
@@ -82,14 +83,14 @@ export class Caller {
         told = failure.error;
         reachedAt = now;
       }
-      // What a server said, or that it said nothing, says more than that the others are away.
+      // An error or timeout from a reachable server is more informative than a connection error.
       const isOver = now - start >= this.#limits.requestMaxMs - spareMs;
       if (isOver || now - reachedAt >= this.#limits.unreachableMaxMs) throw told ?? failure.error;
       if (attempt % this.endpoints.all.length === 0) await this.pause(pauseMs);
     }
   }
 
-  /** One try at one endpoint. */
+  /** Makes a single attempt on one endpoint. */
   callAt<Request, Response>(
     endpoint: Endpoint,
     method: MethodType<Request, Response>,
@@ -99,7 +100,7 @@ export class Caller {
     return this.#attempt(endpoint, method, method.request.encode(request), deadlineMs);
   }
 
-  /** What goes with a request; the token's, when there is one. */
+  /** Returns the request metadata, including the auth token if a user is configured. */
   async metadata(): Promise<Metadata> {
     if (this.token === undefined) return this.#noMetadata;
     const metadata = new Metadata();
@@ -107,7 +108,7 @@ export class Caller {
     return metadata;
   }
 
-  /** Ends early when the caller is closed. */
+  /** Sleeps for `ms`, or until the client is closed. */
   pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
@@ -141,7 +142,7 @@ export class Caller {
     try {
       metadata = await this.metadata();
     } catch (error) {
-      // as: Token throws nothing else
+      // Safe because the token cache throws only StoreErrors.
       return { failure: { error: error as StoreError, mayHaveRun: false, isPassing: false } };
     }
     const deadline = this.#clock.now() + Math.max(1, deadlineMs);
@@ -157,7 +158,7 @@ export class Caller {
   }
 }
 
-/** A write whose fate nobody knows is always a 'timeout' (kv.ts). */
+/** The KeyValueStore contract reports a write with an unknown outcome as `timeout`. */
 function finalError({ error, mayHaveRun }: Failure, effect: Effect): StoreError {
   if (effect === 'reads' || !mayHaveRun || error.code === 'timeout') return error;
   return new StoreError('timeout', { cause: error });

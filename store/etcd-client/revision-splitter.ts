@@ -1,12 +1,13 @@
-// RevisionSplitter: a watch's responses hold events of many revisions, and big ones come in fragments; a WatchBatch is one
-// revision, whole. The last revision of a fragment may go on in the next one, so it is held back.
+// Splits watch responses into one WatchBatch per revision. A response can span many revisions and
+// can be fragmented. The last revision of a fragment is buffered, because the next fragment may
+// continue it.
 import type { WatchBatch, WatchEvent } from '../kv.js';
 
 export class RevisionSplitter {
   #events: WatchEvent[] = [];
   #revision = 0;
 
-  /** `goesOn`: another fragment of the same response follows. */
+  /** `isFragment` means that another fragment of the same response follows. */
   add(events: readonly WatchEvent[], goesOn: boolean): WatchBatch[] {
     const whole: WatchBatch[] = [];
     for (const event of events) {
@@ -19,7 +20,7 @@ export class RevisionSplitter {
     return whole;
   }
 
-  /** The stream ended: what is held back will come again, whole. */
+  /** Drops buffered events when the stream ends. The resumed watch receives them again. */
   reset(): void {
     this.#events = [];
   }

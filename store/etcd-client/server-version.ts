@@ -1,7 +1,7 @@
-// Which etcds answer "how far is this watch?" truthfully. Until 3.4.31, and in 3.5 until 3.5.13, the answer to a progress
-// request could overtake events (etcd #15220) or pass over a watch that had not caught up (#17507).
+// Identifies etcd versions with reliable watch progress responses. Before 3.4.31 and 3.5.13, a
+// progress response could overtake events (etcd #15220) or cover an unsynced watch (etcd #17507).
 
-/** `3.4.23`, `3.6.0-rc.1`; anything else is not trusted. */
+/** Accepts versions such as `3.4.23` and `3.6.0-rc.1`. Returns false for any other format. */
 export function answersProgress(version: string): boolean {
   const match = /^(\d+)\.(\d+)\.(\d+)/.exec(version);
   if (!match) return false;

@@ -1,5 +1,5 @@
-// A snapshot of one etcd server as it streams it: the database, then the SHA-256 of it. From one server, the first that
-// is given: two members' files need not be alike byte for byte.
+// Streams a snapshot (the database followed by its SHA-256) from etcd. Only the first endpoint is
+// used, because the files of two members need not be byte-identical.
 import { Metadata } from '@grpc/grpc-js';
 import { systemClock } from '../../runtime/clock.js';
 import { UnreachedError } from '../errors.js';
@@ -12,7 +12,10 @@ import { Token } from './token.js';
 
 const method = methodType('etcdserverpb.Maintenance/Snapshot');
 
-/** Pulls no faster than it is iterated. Errors: TypeError (no URL), UnreachedError, StoreError. */
+/**
+ * Yields the snapshot in chunks, with backpressure.
+ * @throws TypeError for an invalid URL, EtcdUnreachableError or StoreError.
+ */
 export async function* fetchSnapshot(options: EtcdClientOptions): AsyncGenerator<Uint8Array> {
   const clock = options.clock ?? systemClock;
   const [url = ''] = options.endpoints;
@@ -31,7 +34,8 @@ export async function* fetchSnapshot(options: EtcdClientOptions): AsyncGenerator
       metadata,
     );
     try {
-      for await (const blob of call) yield blob as Uint8Array; // as: what the decoder above gives
+      // Safe because the decoder returns bytes.
+      for await (const blob of call) yield blob as Uint8Array;
     } finally {
       call.cancel();
     }

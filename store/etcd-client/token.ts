@@ -1,5 +1,5 @@
-// Token: what a user name and password are exchanged for. Got on first use, shared by all calls, got anew when an etcd
-// no longer knows it (they expire, and a restart forgets them).
+// Caches the etcd auth token. It is fetched on first use, shared by all calls, and fetched again
+// when etcd rejects it because it expired or the server restarted.
 import { Metadata } from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/clock.js';
 import { methodType } from '../etcd-server/codec.js';
@@ -33,7 +33,7 @@ export class Token {
     this.#signal = signal;
   }
 
-  /** Throws StoreError: 'auth-failed', 'auth-not-enabled', 'stopped', … */
+  /** @throws StoreError such as `auth-failed`, `auth-not-enabled` or `stopped`. */
   value(): Promise<string> {
     if (this.#value === undefined) {
       const asked = this.#ask();

@@ -1,4 +1,5 @@
-// One gRPC call, once, to one endpoint: one message there, one back, also where the method is a stream of them.
+// Sends one request to one endpoint and waits for one response, without retries. It also works for
+// streaming methods.
 import {
   status,
   type ClientDuplexStream,
@@ -15,7 +16,7 @@ export interface Terms {
   readonly metadata: Metadata;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
-  /** Gives the call up. */
+  /** Cancels the call. */
   readonly signal: AbortSignal;
 }
 
@@ -71,9 +72,9 @@ function askStream<Request, Response>(
     settle(null, answer);
     call.cancel();
   });
-  // The failure that follows our cancel settles nothing any more.
+  // The error that follows the cancel above is ignored, because the promise has already settled.
   call.on('error', (error) => {
-    settle(error as unknown as CallStatus); // as: grpc-js emits ServiceErrors
+    settle(error as unknown as CallStatus); // Safe because grpc-js emits ServiceErrors.
   });
   call.once('end', () => {
     settle(null);
@@ -83,5 +84,5 @@ function askStream<Request, Response>(
 }
 
 const asItIs = (message: Buffer): Buffer => message;
-const noAnswer: CallStatus = { code: status.INTERNAL, details: 'no message in the answer' };
+const noAnswer: CallStatus = { code: status.INTERNAL, details: 'the response contains no message' };
 const notSent: CallStatus = { code: status.UNAVAILABLE, details: 'No connection established' };

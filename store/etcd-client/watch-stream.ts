@@ -1,5 +1,6 @@
-// WatchStream: one gRPC stream that carries many watches to one endpoint. An answer to a progress request speaks for every
-// watch of the stream, so no request is sent while a watch is being created, and none is created while one is unanswered.
+// Multiplexes watches over one gRPC stream. A progress response applies to every watch on the
+// stream, so no progress request is sent while a watch is being created, and no watch is added
+// while a progress request is outstanding.
 import { status, type ClientDuplexStream } from '@grpc/grpc-js';
 import type { StoreErrorCode } from '../errors.js';
 import type { Revision } from '../kv.js';
@@ -13,7 +14,9 @@ import type { RemoteWatch } from './remote-watch.js';
 import { answersProgress } from './server-version.js';
 
 export interface StreamOwner {
-  /** Once, unless it was closed. `watches`: what it carried. */
+  /**
+   * Called once when the stream fails, with the watches that it carried. Not called after `close`.
+   */
   failed(stream: WatchStream, failure: Failure, watches: readonly RemoteWatch[]): void;
 }
 
@@ -28,21 +31,21 @@ export const isTokenRefused = (code: StoreErrorCode | undefined): boolean =>
 
 export class WatchStream {
   readonly endpoint: Endpoint;
-  /** Its watches want progress. */
+  /** True if the watches on this stream need progress notifications. */
   readonly isProgress: boolean;
   readonly #caller: Caller;
   readonly #owner: StreamOwner;
   #call: ClientDuplexStream<Buffer, WatchResponse> | undefined;
   #answersProgress = false;
   #isOver = false;
-  /** Not asked for yet: the stream is being opened. */
+  /** Watches to create once the stream is open. */
   #waiting: RemoteWatch[] = [];
-  /** In the order in which the server will answer; undefined: given up since. */
+  /** Pending creates in response order. An entry is undefined if its watch has been removed. */
   #creating: (RemoteWatch | undefined)[] = [];
   readonly #byId = new Map<bigint, RemoteWatch>();
   readonly #ids = new Map<RemoteWatch, bigint>();
   #unanswered = 0;
-  /** Its token is known no more; what it carries goes on. */
+  /** True once the stream's token has been rejected. Existing watches continue. */
   #isStale = false;
 
   constructor(caller: Caller, endpoint: Endpoint, isProgress: boolean, owner: StreamOwner) {
@@ -73,7 +76,7 @@ export class WatchStream {
     else this.#create(watch);
   }
 
-  /** Whether it was carried by this stream. */
+  /** Returns false if the watch is not on this stream. */
   remove(watch: RemoteWatch): boolean {
     const id = this.#ids.get(watch);
     const creating = this.#creating.indexOf(watch);
@@ -88,7 +91,10 @@ export class WatchStream {
     return true;
   }
 
-  /** Asks how far the watches are, if that can be asked and one is behind `revision`. True: ask again some time. */
+  /**
+   * Requests progress if the server supports it and a watch is behind `revision`. Returns true if
+   * the caller should check again later.
+   */
   askProgress(revision: Revision): boolean {
     if (this.#isOver || !this.isProgress) return false;
     if (this.#call === undefined || this.#creating.length > 0) return true;
@@ -118,7 +124,7 @@ export class WatchStream {
       if (!this.#isOver) this.#receive(response);
     });
     call.on('error', (error) => {
-      // as: grpc-js emits ServiceErrors
+      // Safe because grpc-js emits ServiceErrors.
       this.#fail(failureOf(error as unknown as CallStatus));
     });
     call.on('end', () => {
@@ -127,7 +133,7 @@ export class WatchStream {
     for (const watch of this.#waiting.splice(0)) this.#create(watch);
   }
 
-  /** Of the endpoint the stream goes to: members of a cluster differ while it is being upgraded. */
+  /** Checks this endpoint's version, because members differ during a rolling upgrade. */
   async #learnVersion(): Promise<Failure | undefined> {
     if (!this.isProgress) {
       await this.endpoint.settled();
@@ -147,7 +153,7 @@ export class WatchStream {
   async #makeCall(): Promise<ClientDuplexStream<Buffer, WatchResponse> | undefined> {
     try {
       const metadata = (await this.#caller.metadata()).clone();
-      // A member cut off from its cluster ends the stream instead of staying silent.
+      // Makes a partitioned member end the stream instead of leaving it idle.
       metadata.set('hasleader', 'true');
       if (this.#isOver || this.#caller.closed.aborted) return undefined;
       return this.endpoint.client.makeBidiStreamRequest(
@@ -157,7 +163,7 @@ export class WatchStream {
         metadata,
       );
     } catch (error) {
-      // as: metadata throws nothing but the token's StoreErrors
+      // Safe because a failed token fetch throws a StoreError.
       const { details, code } = { details: (error as Error).message, code: status.UNKNOWN };
       this.#fail(failureOf({ code, details }));
       return undefined;
@@ -180,7 +186,7 @@ export class WatchStream {
       return;
     }
     if (id === toNobody) {
-      // Which of several requests it answers cannot be told: the others may still be on their way.
+      // Responses cannot be matched to requests, so with several outstanding the count stays.
       if (this.#unanswered === 1) this.#unanswered = 0;
       for (const watch of this.#byId.values()) watch.mark(revisionOf(response));
       return;

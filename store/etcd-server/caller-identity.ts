@@ -1,25 +1,27 @@
-// Who makes a call, for everything that carries calls from outside.
+// Resolves the etcd user behind a gRPC or gateway call.
 import { StoreError } from '../errors.js';
 import type { Caller, StoreNode } from '../member-api.js';
 import type { Call, Served } from './handler-types.js';
 
-/** A caller without a name, not an absent one: the latter is trusted. */
+/** An unauthenticated caller. It differs from an absent caller, which is trusted. */
 export const nobody: Caller = { user: '', authRevision: 0 };
 
 /**
- * Also while authentication is off here: it can be switched on, or be on elsewhere already, when the write is applied,
- * and then nobody is refused. Error: 'invalid-auth-token'.
+ * Resolves a token to a caller. It returns the anonymous caller even while auth is disabled on this
+ * member, because auth may be enabled by the time that the write is applied.
+ * @throws StoreError `invalid-auth-token`.
  */
 export async function callerOf(node: StoreNode, token: string | undefined): Promise<Caller> {
   return token === undefined ? nobody : ((await node.auth.callerOf(token)) ?? nobody);
 }
 
-/** Changes of users and roles in a row that a call is made again for. */
+/** The maximum number of attempts while users or roles keep changing. */
 const triesMax = 5;
 
 /**
- * A change of users or roles between the look at the token and the apply refuses a call ('auth-old-revision'); with a
- * token that is still good it is simply made again, as by etcd. One that says itself when it was made stays refused.
+ * Retries a unary call that fails with `auth-old-revision` because users or roles changed between
+ * the token check and the apply, as etcd does. A token that embeds its own auth revision stays
+ * rejected.
  */
 export function againWithFreshCaller(served: Served): Served {
   if (served.type !== 'unary') return served;
@@ -27,7 +29,7 @@ export function againWithFreshCaller(served: Served): Served {
     for (let tries = 1; ; tries++) {
       let used: Caller | undefined;
       const noting: Call = {
-        // Made when somebody asks: a signal of its own costs every call a tenth of its time.
+        // The signal is lazy, because creating one adds about 10% to the cost of a call.
         get signal() {
           return call.signal;
         },

@@ -1,5 +1,5 @@
-// Encodes a message with long lists in many turns of the event loop. Protobuf: the encodings of two parts of a message, one
-// behind the other, are the encoding of both; only what lies inside another message needs its length in front.
+// Encodes a large message across several event-loop iterations. It relies on protobuf merging
+// concatenated encodings of a message. Only nested messages need a length prefix.
 import { setImmediate } from 'node:timers';
 import { untypedMessage } from './codec.js';
 import type { FieldRow } from './schema.js';
@@ -7,18 +7,21 @@ import { WireWriter, wireTypes } from './wire.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Elements encoded in one turn; a list with fewer is not long. */
+/** The number of list elements encoded before yielding to the event loop. */
 const elementsPerTurn = 1_000;
 const bytesPerTurn = 8 * 2 ** 20;
 const bytesPerElement = bytesPerTurn / elementsPerTurn;
 
 export async function encodeLong(type: string, message: object): Promise<Buffer> {
   const parts: Buffer[] = [];
-  for await (const part of partsOf(type, message as Fields)) parts.push(part); // as: any object has fields
+  // Safe because messages are plain objects.
+  for await (const part of partsOf(type, message as Fields)) parts.push(part);
   return joinLong(parts);
 }
 
-/** As Buffer.concat, in many turns: fresh memory takes longer than the copy. */
+/**
+ * Works like Buffer.concat but yields periodically. Touching new memory costs more than the copy.
+ */
 export async function joinLong(parts: readonly Buffer[]): Promise<Buffer> {
   let size = 0;
   for (const part of parts) size += part.length;
@@ -77,7 +80,8 @@ async function* nestedOf(
 }
 
 async function* nested(field: FieldRow, message: unknown): AsyncGenerator<Buffer, undefined> {
-  const inner = await encodeLong(field.type, message as Fields); // as: only messages are long
+  // Safe because only messages are large.
+  const inner = await encodeLong(field.type, message as Fields);
   const head = new WireWriter();
   head.varint(inner.length);
   head.varint(field.number * 8 + wireTypes.bytes);
@@ -86,10 +90,10 @@ async function* nested(field: FieldRow, message: unknown): AsyncGenerator<Buffer
   return undefined;
 }
 
-/** Its lists are long, one of them or all together. */
+/** Reports whether the lists in a value are, in total, too large for one iteration. */
 const isLong = (value: unknown): boolean => elementsIn(value, 0) > elementsPerTurn;
 
-/** The elements of all lists in it, and `before`; counts no further than needed. Bytes count as well. */
+/** Adds a value's list elements to `before`, stopping at the limit. Bytes count proportionally. */
 function elementsIn(value: unknown, before: number): number {
   if (value instanceof Uint8Array) return before + Math.floor(value.length / bytesPerElement);
   if (typeof value !== 'object' || value === null) return before;

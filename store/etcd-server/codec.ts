@@ -1,8 +1,8 @@
-// etcd's messages as bytes and back, for servers and clients alike. `messageType('etcdserverpb.PutRequest')` gives both
-// directions; `methodType('etcdserverpb.KV/Put')` the two ends of a call. A decoded message has every plain field
-// (0, '', false, empty bytes, [] when the wire had none); absent are only messages and fields of a oneof. Encoding takes
-// any part of one. 64-bit identities are bigint, counters are numbers (must be safe to encode); enums are numbers, and
-// one nobody knows stays what it is. Unknown fields are skipped.
+// The protobuf codec for etcd's messages, shared by the server and the client.
+//
+// Decoding fills in zero values, so only message and oneof fields can be absent. Encoding accepts
+// partial messages. 64-bit IDs are bigints, and counters are numbers that must be safe integers.
+// Enums are numbers, and unknown values are preserved. Unknown fields are skipped.
 import assert from 'node:assert/strict';
 import type { Messages, Methods } from './messages.js';
 import { schema, type FieldRow, type MessageRow, type MethodRow } from './schema.js';
@@ -11,7 +11,7 @@ import { WireReader, WireWriter, wireTypes } from './wire.js';
 type Plain = Uint8Array | string | number | bigint | boolean | undefined;
 type PartOf<T> = T extends Plain ? T : Partially<T>;
 
-/** Any part of a message, at every depth. */
+/** A deeply partial message. */
 export type Partially<T> = {
   readonly [K in keyof T]?: T[K] extends readonly (infer U)[] ? readonly PartOf<U>[] : PartOf<T[K]>;
 };
@@ -20,7 +20,7 @@ export interface MessageType<T> {
   readonly name: string;
   readonly fields: readonly FieldRow[];
   encode(message: Partially<T>): Buffer;
-  /** Bytes fields are views of `bytes`. Error: WireError. */
+  /** Bytes fields are views into `bytes`. Throws a WireError for malformed input. */
   decode(bytes: Uint8Array): T;
 }
 
@@ -42,7 +42,7 @@ interface FieldCoder {
 
 interface Coder {
   readonly byTag: ReadonlyMap<number, FieldCoder>;
-  /** Highest number first: the writer goes backwards. */
+  /** In descending field number order, because the writer fills its buffer backwards. */
   readonly backwards: readonly FieldCoder[];
   readonly empty: Struct;
   readonly lists: readonly string[];
@@ -52,7 +52,8 @@ const coders = new Map<string, Coder>();
 const writer = new WireWriter();
 
 export function messageType<Name extends keyof Messages>(name: Name): MessageType<Messages[Name]> {
-  return untypedMessage(name) as MessageType<Messages[Name]>; // as: messages.ts says what the schema's rows hold
+  // Safe because Messages is derived from the schema.
+  return untypedMessage(name) as MessageType<Messages[Name]>;
 }
 
 export function methodType<Path extends keyof Methods>(
@@ -62,12 +63,14 @@ export function methodType<Path extends keyof Methods>(
   assert(row, `unknown method ${path}`);
   return {
     ...row,
-    request: untypedMessage(row.request) as MessageType<Methods[Path][0]>, // as: see messageType
-    response: untypedMessage(row.response) as MessageType<Methods[Path][1]>, // as: see messageType
+    // Safe as in messageType.
+    request: untypedMessage(row.request) as MessageType<Methods[Path][0]>,
+    // Safe as in messageType.
+    response: untypedMessage(row.response) as MessageType<Methods[Path][1]>,
   };
 }
 
-/** For who finds the type's name in the schema only (the JSON gateway). */
+/** Returns a codec for a message name that is only known at run time, as in the JSON gateway. */
 export function untypedMessage(name: string): MessageType<unknown> {
   const coder = coderOf(name);
   return {
@@ -91,7 +94,9 @@ function rowOf(name: string): MessageRow {
   return row;
 }
 
-/** Made on first use; messages may contain themselves, so it is known before its fields are. */
+/**
+ * Builds a coder on first use. It is cached before its fields, because messages can be recursive.
+ */
 function coderOf(name: string): Coder {
   const known = coders.get(name);
   if (known) return known;
@@ -114,10 +119,10 @@ function coderOf(name: string): Coder {
   return coder;
 }
 
-/** How one value of a field is read and written, its tag aside. */
+/** Reads and writes one value of a field, without its tag. */
 interface PlainCoder {
   readonly wireType: number;
-  /** What is not written, and stands for a field that was not on the wire; undefined: nothing does. */
+  /** The default value, which is omitted on the wire. Undefined if the type has none. */
   readonly zero: Plain;
   readonly read: (reader: WireReader) => Plain | Struct;
   readonly write: (writer: WireWriter, value: Value) => void;
@@ -212,7 +217,7 @@ function messageCoder(type: string): PlainCoder {
     write(to, value) {
       coder ??= coderOf(type);
       const before = to.length;
-      writeMessage(to, coder, value as Struct); // as: the caller's type says a message stands here
+      writeMessage(to, coder, value as Struct); // Safe because the field is typed as a message.
       to.varint(to.length - before);
     },
   };
@@ -246,7 +251,7 @@ function listCoder(field: FieldRow, plain: PlainCoder): FieldCoder {
       listIn(into, name).push(plain.read(reader));
     },
     write(to, value) {
-      const list = value as readonly Value[]; // as: the caller's type says a list stands here
+      const list = value as readonly Value[]; // Safe because the field is typed as a list.
       if (list.length === 0) return;
       const before = to.length;
       for (let i = list.length - 1; i >= 0; i--) {
@@ -273,7 +278,7 @@ function packedReader(field: FieldRow, plain: PlainCoder): FieldCoder {
 }
 
 function listIn(into: Struct, name: string): (Plain | Struct)[] {
-  return into[name] as (Plain | Struct)[]; // as: readMessage put an empty list there
+  return into[name] as (Plain | Struct)[]; // Safe because readMessage initializes every list.
 }
 
 function readMessage(reader: WireReader, coder: Coder): Struct {

@@ -1,4 +1,5 @@
-// One gRPC call as the handlers see it: its metadata checked in etcd's order, its caller found when somebody asks.
+// Adapts a grpc-js call to the Call interface. Metadata is checked in the same order as in etcd,
+// and the caller is resolved on demand.
 import type { Metadata, ServerUnaryCall } from '@grpc/grpc-js';
 import { StoreError } from '../errors.js';
 import type { Caller, StoreNode } from '../member-api.js';
@@ -7,13 +8,13 @@ import { callerOf, nobody } from './caller-identity.js';
 import type { RangeRequest } from './messages.js';
 import { WireError } from './wire.js';
 
-/** What grpc-js gives for a call of any kind. */
+/** The members that all grpc-js call types share. */
 export type RawCall = Pick<
   ServerUnaryCall<unknown, unknown>,
   'metadata' | 'getAuthContext' | 'cancelled'
 > & { once(event: 'cancelled', listener: () => void): unknown };
 
-/** A request that could not be read, in the request's place. */
+/** Takes the place of a request that could not be decoded. */
 export class Unreadable {
   readonly error: CallError;
 
@@ -28,7 +29,7 @@ export class GrpcCall implements Call {
   readonly #takesCommonName: boolean;
   #abort: AbortController | undefined;
 
-  /** `takesCommonName`: the name in a verified client certificate is the user. */
+  /** If `usesCommonName` is true, the CN of a verified client certificate is the user. */
   constructor(raw: RawCall, node: StoreNode, takesCommonName: boolean) {
     this.#raw = raw;
     this.#node = node;
@@ -74,7 +75,10 @@ const statusPath = '/etcdserverpb.Maintenance/Status';
 const snapshotPath = '/etcdserverpb.Maintenance/Snapshot';
 const rangePath = '/etcdserverpb.KV/Range';
 
-/** What is refused before any handler sees it. `request`: of a stream that is not known yet, undefined. */
+/**
+ * Returns the error that rejects a call before its handler runs, if any. For a stream, `request` is
+ * undefined.
+ */
 export function checkCall(
   node: StoreNode,
   path: string,
@@ -88,7 +92,8 @@ export function checkCall(
 
 function isForLearners(path: string, request: unknown): boolean {
   if (path === statusPath || path === snapshotPath) return true;
-  return path === rangePath && (request as RangeRequest).serializable; // as: the path says what it is
+  // Safe because the path is KV/Range.
+  return path === rangePath && (request as RangeRequest).serializable;
 }
 
 function text(metadata: Metadata, key: string): string | undefined {
@@ -96,7 +101,7 @@ function text(metadata: Metadata, key: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-/** gRPC's status of a failure. `report`: for failures that nobody foresaw. */
+/** Converts an error to a gRPC status. Unexpected errors are passed to `report`. */
 export function statusOf(
   error: unknown,
   report: (error: unknown) => void,
@@ -107,7 +112,9 @@ export function statusOf(
   return { code: statusCode.internal, details: 'internal error' };
 }
 
-/** Reads a request; a failure comes back in its place, since grpc-js has texts of its own for it. */
+/**
+ * Decodes a request. Errors are returned, because grpc-js would replace a thrown error's message.
+ */
 export function readRequest(
   type: { decode(bytes: Uint8Array): unknown },
   bytes: Buffer,

@@ -1,6 +1,6 @@
-// One HTTP/2 connection may carry gRPC and plain requests: curl asks for HTTP/2 wherever TLS offers it, and proxies send
-// both down one connection. As in etcd each request's content type decides. grpc-js answers 415 to what is not gRPC and
-// has no door for others, so its own listener for streams is called for gRPC's alone.
+// Routes each HTTP/2 stream by content type, as etcd does. One connection can carry both gRPC and
+// plain HTTP: curl negotiates HTTP/2 over TLS, and proxies share connections. grpc-js responds with
+// 415 to other requests and has no hook for them, so this module wraps its stream listener.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, createServer, type Http2Server, type IncomingHttpHeaders } from 'node:http2';
 import type { Server } from '@grpc/grpc-js';
@@ -11,16 +11,18 @@ import { cutUnread } from './slow-reader-timeout.js';
 
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** A server for plain requests over HTTP/2, to be given connections or single streams. */
+/**
+ * Creates an HTTP/2 server for non-gRPC requests, which is handed connections or single streams.
+ */
 export const plainHttp2 = (handler: HttpHandler): Http2Server =>
   withoutGone(
     createServer((request, response) => {
-      // as: Node promises the members of HTTP/1's, and the handlers use no others.
+      // Safe because the handlers use only Node's HTTP/1 compatibility API.
       handler(request as unknown as IncomingMessage, response as unknown as ServerResponse);
     }),
   );
 
-/** From now on `plain` serves what is not gRPC on all connections of `grpc`. `unreadMs`: see slow-reader-timeout.ts. */
+/** Routes the non-gRPC streams of `grpc` to `plain`. `unreadMs` is the slow reader timeout. */
 export function splitStreams(grpc: Server, plain: Http2Server, unreadMs: number): void {
   const turns = new StreamTurns();
   for (const server of http2ServersOf(grpc)) {

@@ -1,4 +1,4 @@
-// Serves the table of handlers over gRPC, by grpc-js: one server for all connections that the listeners hand over.
+// Serves the method handlers with grpc-js. One server takes the connections of all listeners.
 import type { Http2Server } from 'node:http2';
 import type { Socket } from 'node:net';
 import { Server, ServerCredentials, status as grpcStatus } from '@grpc/grpc-js';
@@ -23,26 +23,29 @@ export interface GrpcOptions {
   readonly clock: Clock;
   readonly metrics: EtcdMetrics;
   readonly electionMs: number;
-  /** Of one message; the request inside has 512 KiB less. */
+  /** The maximum size of a gRPC message, which is the request limit plus 512 KiB. */
   readonly receiveBytesMax: number;
-  /** Of one connection. */
+  /** The maximum number of concurrent streams per connection. */
   readonly streamsMax: number;
-  /** Who takes nothing of an answer for this long is cut off (slow-reader-timeout.ts). */
+  /** A stream is canceled if the client reads nothing of a response for this long. */
   readonly unreadMs: number;
-  /** The name in a client's certificate is the user. */
+  /** If true, the CN of the client certificate is the user. */
   readonly takesCommonName: boolean;
   /** Serves requests that are not gRPC. */
   readonly plain: Http2Server;
-  /** Told of failures that nobody foresaw. */
+  /** Called with unexpected errors. */
   readonly report: (error: unknown) => void;
 }
 
-/** From here on grpc-js itself refuses a message, before it is read; below it the refusal has etcd's words. */
+/**
+ * Above this multiple of the limit, grpc-js rejects a message without reading it. Smaller oversized
+ * messages get etcd's error message.
+ */
 const hardBytesFactor = 4;
-/** The server's own pings: after two hours of silence, answered within 20 s. */
+/** The server pings after two idle hours and expects an acknowledgment within 20 s. */
 const keepaliveTimeMs = 2 * 60 * 60 * 1000;
 const keepaliveTimeoutMs = 20_000;
-/** Of such a message one at a time waits for its reader. grpc-js would take sixteen, however long they are. */
+/** Only one message of this size is buffered per stream. grpc-js would buffer 16 of any size. */
 const longBytes = 64 * 1024;
 
 type Send = sendUnaryData<unknown>;
@@ -53,7 +56,7 @@ export class GrpcServer {
   readonly #server: Server;
   readonly #inject: (socket: Socket) => void;
   readonly #guard: LeaderGuard;
-  /** Ends each open stream. */
+  /** One callback per open stream, which ends that stream. */
   readonly #open = new Set<(error: StoreError) => void>();
 
   constructor(served: readonly Served[], options: GrpcOptions) {
@@ -77,12 +80,14 @@ export class GrpcServer {
     };
   }
 
-  /** A connection that speaks HTTP/2, nothing of it read yet (or put back). */
+  /** Takes over an HTTP/2 connection. Any bytes already read must have been unshifted. */
   accept(socket: Socket): void {
     this.#inject(socket);
   }
 
-  /** Ends the streams with 'stopped', lets running calls finish within `graceMs`, then cuts them. */
+  /**
+   * Ends all streams with `stopped`, waits up to `graceMs` for running calls, then cancels them.
+   */
   async close(graceMs: number): Promise<void> {
     this.#guard.close();
     for (const end of [...this.#open]) end(new StoreError('stopped'));
@@ -106,7 +111,8 @@ export class GrpcServer {
     const encode = (message: unknown): Buffer => {
       const bytes = Buffer.isBuffer(message)
         ? message
-        : method.response.encode(message as Record<string, never>); // as: a handler answers with its method's message
+        : // Safe because handlers return the method's response type.
+          method.response.encode(message as Record<string, never>);
       metrics.sentBytes += bytes.length;
       return bytes;
     };
@@ -125,7 +131,7 @@ export class GrpcServer {
     }
   }
 
-  /** In the words that clients look for when they try what a newer server has. */
+  /** Responds with the message that clients match on when they probe for newer methods. */
   #registerUnknown({ path, name, service }: MethodRow): void {
     const none = (): Buffer => Buffer.alloc(0);
     const details = `unknown method ${name} for service ${service}`;
@@ -179,7 +185,8 @@ export class GrpcServer {
       if (!done) return;
       raw.pause();
       done.then(() => {
-        // Who reads no answers could have any number of them kept here.
+        // Applies backpressure. A client that never reads could otherwise queue unlimited
+        // responses.
         if (raw.writableNeedDrain) raw.once('drain', () => raw.resume());
         else raw.resume();
       }, fail);
@@ -206,7 +213,7 @@ export class GrpcServer {
     incoming.halfClosed();
   }
 
-  /** Joins a stream with its handler; undefined when it was refused. */
+  /** Connects a stream to its handler. Returns undefined if the call was rejected. */
   #openStream(
     row: Served & { type: 'stream' },
     raw: Stream | ServerWritableStream<unknown, unknown>,
@@ -266,7 +273,7 @@ export class GrpcServer {
 interface OpenStream {
   readonly incoming: Incoming<unknown>;
   readonly fail: (error: unknown) => void;
-  /** A message has come. */
+  /** Counts a received message. */
   readonly count: () => void;
 }
 

@@ -1,10 +1,10 @@
-// What a handler of one of etcd's methods sees of a call, whatever carried it here (gRPC, the JSON gateway), and the
-// table of handlers. A handler fails with a StoreError or a CallError; the carrier makes a status of it.
+// The transport-independent interface between etcd method handlers and gRPC or the JSON gateway. A
+// handler throws a StoreError or a CallError, and the transport converts it to a status.
 import type { Caller } from '../member-api.js';
 import { methodType, type MethodType, type Partially } from './codec.js';
 import type { Methods } from './messages.js';
 
-/** gRPC's status numbers, those used here. */
+/** The gRPC status codes that this server uses. */
 export const statusCode = {
   ok: 0,
   cancelled: 1,
@@ -17,7 +17,7 @@ export const statusCode = {
   unavailable: 14,
 } as const;
 
-/** A failure that the store has no name for. */
+/** An error with an explicit gRPC status, for failures that have no StoreError code. */
 export class CallError extends Error {
   readonly status: number;
 
@@ -29,37 +29,45 @@ export class CallError extends Error {
 }
 
 export interface Call {
-  /** Who asks: see caller-identity.ts. Error: 'invalid-auth-token'. */
+  /** Resolves the caller. Rejects with StoreError `invalid-auth-token`. */
   caller(): Promise<Caller>;
-  /** Aborts when the caller gave up, its deadline passed, or it has the whole answer. */
+  /** Aborts when the client cancels, the deadline passes or the response is complete. */
   readonly signal: AbortSignal;
-  /** The same, for less than a signal costs. */
+  /** Equivalent to `signal.aborted`, without the cost of creating a signal. */
   readonly isOver: boolean;
-  /** The call asked to be cut when there is no leader any more (`hasleader`). */
+  /** True if the call must fail when the member has no leader (the `hasleader` metadata). */
   readonly needsLeader: boolean;
 }
 
-/** The way back of a stream. */
+/** The response side of a stream. */
 export interface Outgoing<Answer> {
-  /** A message, or its bytes. False: the receiver is slow; better wait for `drained`. Nothing is sent after the end. */
+  /**
+   * Sends a message or its encoding. If it returns false, wait for `drained`. It does nothing after
+   * `end`.
+   */
   send(message: Partially<Answer> | Buffer): boolean;
-  /** Ends the stream; without an error, with status OK. */
+  /** Ends the stream. The status is OK if there is no error. */
   end(error?: unknown): void;
 }
 
-/** What the carrier tells the handler of a stream. */
+/** The callbacks that the transport invokes on a stream handler. */
 export interface Incoming<Request> {
-  /** The next message; the one after it comes when the promise is fulfilled. A rejection ends the stream. */
+  /**
+   * Handles a message. The next is delivered when the promise resolves. A rejection ends the
+   * stream.
+   */
   message(request: Request): void | Promise<void>;
-  /** No more messages will come. */
+  /** Called when the client has finished sending. */
   halfClosed(): void;
-  /** There is room again after `send` said false. */
+  /** Called when sending can resume after `send` returned false. */
   drained(): void;
-  /** It is over, whoever ended it: free everything. Called once. */
+  /** Called once when either side ends the stream. The handler must release its resources. */
   closed(): void;
 }
 
-/** Gives the answer, or its bytes when it is too long to be encoded in one turn of the event loop. */
+/**
+ * Returns the response, or its encoding if it is too large to encode in one event-loop iteration.
+ */
 export type UnaryHandler<Request, Answer> = (
   request: Request,
   call: Call,
@@ -70,7 +78,7 @@ export type StreamHandler<Request, Answer> = (
   out: Outgoing<Answer>,
 ) => Incoming<Request>;
 
-/** A method and what serves it. A method that takes one message and streams back is a stream that gets one message. */
+/** A method and its handler. A server-streaming method is a stream that receives one message. */
 export type Served =
   | {
       readonly type: 'unary';
@@ -88,7 +96,7 @@ export function unary<Path extends keyof Methods>(
   handle: UnaryHandler<Methods[Path][0], Methods[Path][1]>,
 ): Served {
   const method = methodType(path);
-  // as: the table holds methods of all types; the carrier gives a handler what its own method decoded
+  // Safe because the transport passes each handler only requests decoded by its own method.
   return { type: 'unary', method, handle } as unknown as Served;
 }
 
@@ -97,5 +105,5 @@ export function stream<Path extends keyof Methods>(
   handle: StreamHandler<Methods[Path][0], Methods[Path][1]>,
 ): Served {
   const method = methodType(path);
-  return { type: 'stream', method, handle } as unknown as Served; // as: see unary
+  return { type: 'stream', method, handle } as unknown as Served; // Safe as in `unary`.
 }

@@ -1,7 +1,7 @@
-// The first frames of an HTTP/2 connection, read before Node's HTTP/2 gets them. Clients of etcd 3.4 (etcdctl 3.4 with
-// `--endpoints=http://…`) name the server by its whole URL in `:authority`. etcd takes that; Node resets the stream, since
-// a slash is not allowed there (RFC 9113 §8.3.1). The value stands in the first request once, later ones refer to it, so
-// the slashes are replaced there, in place: nothing else of the connection changes.
+// Repairs the `:authority` header before Node's HTTP/2 server sees a connection. etcd 3.4 clients
+// (etcdctl with `--endpoints=http://…`) send the whole URL. etcd accepts it, but Node resets the
+// stream because a slash is not allowed (RFC 9113 §8.3.1). HPACK sends the value only in the first
+// request, so replacing the slashes there, in place, fixes the whole connection.
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../../runtime/clock.js';
 
@@ -10,16 +10,17 @@ export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const frameHeadBytes = 9;
 const frameType = { headers: 1, settings: 4, ping: 6 } as const;
 const flag = { ack: 1, padded: 8, priority: 0x20 } as const;
-/** Clients wait for the server's settings before they ask; an empty frame of them gets the first request out. */
+/** An empty SETTINGS frame. Clients wait for the server's settings before their first request. */
 const noSettings = Buffer.from([0, 0, 0, frameType.settings, 0, 0, 0, 0, 0]);
-/** A connection that is idle this long goes on as it is. */
+/** A connection that sends no request for this long is handed over unchanged. */
 const idleMs = 5_000;
-/** Before it has seen our settings a client may send 64 KiB of bodies, and the heads of its requests. */
+/** Before it receives our settings, a client may send 64 KiB of bodies plus request headers. */
 const bytesMax = 256 * 1024;
 
 /**
- * Calls `ready` when the connection can be handed on, with all that was read put back. Ends connections that do not
- * speak HTTP/2. `seen`: what was read already.
+ * Calls `ready` when the connection can be handed over, with the bytes read so far unshifted.
+ * Destroys connections that are not HTTP/2. `seen` holds the bytes that the caller has already
+ * read.
  */
 export function greet(socket: Duplex, seen: Buffer, clock: Clock, ready: () => void): void {
   const greeting = new Greeting(seen);
@@ -30,12 +31,13 @@ export function greet(socket: Duplex, seen: Buffer, clock: Clock, ready: () => v
     const { first, ack, bytes } = greeting;
     const isLate = isIdle || bytes.length > bytesMax;
     if (first === undefined && !isLate) return;
-    // The answer to our empty settings: Node never sent them, so it must not see it.
+    // Node did not send the empty SETTINGS frame, so it must not see the ACK.
     if (ack === undefined) {
       if (isLate) socket.destroy();
       return;
     }
-    // A client may answer settings that it has not seen. Over TLS the process ends when Node's HTTP/2 writes beside another write.
+    // A client may acknowledge settings that it has not received. Wait for our write to finish,
+    // because over TLS a concurrent write by Node's HTTP/2 crashes the process.
     if (!isWritten || socket.destroyed) return;
     cancel();
     socket.off('readable', look);
@@ -61,15 +63,17 @@ interface Frame {
   readonly to: number;
 }
 
-/** What a client has sent so far. It may come byte by byte: each is copied, and each frame looked at, about once. */
+/**
+ * Buffers and scans a client's first frames. The cost is linear even if they arrive byte by byte.
+ */
 class Greeting {
   #room = Buffer.alloc(0);
   #length = 0;
-  /** Where the first frame begins that is not whole yet. */
+  /** The offset of the first incomplete frame. */
   #next = preface.length;
-  /** The first that wants something. */
+  /** The first HEADERS or PING frame. */
   first: Frame | undefined;
-  /** The answer to our settings. */
+  /** The ACK of our SETTINGS frame. */
   ack: Frame | undefined;
 
   constructor(seen: Buffer) {
@@ -107,7 +111,7 @@ class Greeting {
   }
 }
 
-/** `frame`: HEADERS, changed in place. */
+/** Modifies a HEADERS frame in place. */
 function mendAuthority(frame: Buffer): void {
   const flags = frame[4] ?? 0;
   let at = frameHeadBytes;
@@ -126,7 +130,7 @@ function mendAuthority(frame: Buffer): void {
   }
 }
 
-// HPACK's codes (RFC 7541, appendix B). A dash is as long as a slash.
+// HPACK Huffman codes (RFC 7541, appendix B). The dash and the slash have the same length.
 const slash = '011000';
 const dash = '010110';
 const [h, t, p, s, colon] = ['100111', '01001', '101011', '01000', '1011100'];
@@ -157,15 +161,15 @@ interface HeaderText {
 
 const authorityIndex = 1;
 
-/** Walks a header block (RFC 7541 §6) up to `:authority`; undefined when it is not spelled out there. */
+/** Finds the literal `:authority` value in a header block (RFC 7541 §6), if there is one. */
 function authorityIn(block: Buffer): HeaderText | undefined {
   const reader = new BlockReader(block);
   while (!reader.isDone) {
     const first = reader.peek();
     if (first & 0x80) {
-      reader.integer(7); // a whole field from a table
+      reader.integer(7); // Indexed header field.
     } else if ((first & 0xe0) === 0x20) {
-      reader.integer(5); // a new size of the table
+      reader.integer(5); // Dynamic table size update.
     } else {
       const name = reader.integer(first & 0x40 ? 6 : 4);
       if (name === 0) reader.text();

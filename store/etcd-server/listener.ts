@@ -1,8 +1,12 @@
-// One port for HTTP/1 and HTTP/2: the client's first bytes (or ALPN) say which, and the connection goes to whom it is for.
-// Addresses and TLS: runtime/net/listen.ts.
+// Serves HTTP/1 and HTTP/2 on one port. ALPN or the client's first bytes select the protocol.
 import type { Socket } from 'node:net';
 import { systemClock, type Clock } from '../../runtime/clock.js';
-import { firstBytesMs, listenTo, type ListenerTls, type Listening } from '../../runtime/net/listen.js';
+import {
+  firstBytesMs,
+  listenTo,
+  type ListenerTls,
+  type Listening,
+} from '../../runtime/net/listen.js';
 import { greet, preface, read } from './http2-authority-fix.js';
 import type { EtcdMetrics } from './metrics.js';
 
@@ -11,9 +15,11 @@ export interface ListenerOptions {
   readonly tls?: ListenerTls;
   readonly clock?: Clock;
   readonly metrics: EtcdMetrics;
-  /** Of each address; more are refused at once. Default 10,000. */
+  /**
+   * The connection limit per listen address. Excess connections are closed at once. Default 10,000.
+   */
   readonly connectionsMax?: number;
-  /** A TLS client was not let in: from where, and why. */
+  /** Called with the remote address and the reason when a TLS client is rejected. */
   readonly rejected?: (from: string, why: string) => void;
   readonly http1: (socket: Socket) => void;
   readonly http2: (socket: Socket) => void;
@@ -21,7 +27,7 @@ export interface ListenerOptions {
 
 const connectionsMaxDefault = 10_000;
 
-/** Errors: those of listenTo. */
+/** @throws TypeError for an invalid URL, or a system error such as EADDRINUSE. */
 export function listen(urls: readonly string[], options: ListenerOptions): Promise<Listening> {
   const { tls, metrics, connectionsMax = connectionsMaxDefault, rejected } = options;
   return listenTo(urls, {
@@ -41,7 +47,7 @@ export function listen(urls: readonly string[], options: ListenerOptions): Promi
   });
 }
 
-/** Reads just enough to tell the protocols apart, and puts it back. */
+/** Reads enough bytes to detect the protocol, then unshifts them. */
 function sniff(socket: Socket, options: ListenerOptions): void {
   let seen: Buffer = Buffer.alloc(0);
   const { clock = systemClock } = options;

@@ -1,5 +1,5 @@
-// The messages and methods of etcd's API as TypeScript sees them, derived from the table in rpc.ts. What may be absent after
-// decoding is optional: messages, and fields of a oneof.
+// TypeScript types for etcd's messages and methods, derived from the tables in rpc.ts. Message and
+// oneof fields are optional, because they can be absent after decoding.
 import type { enums, messages, methods } from './rpc.js';
 
 export { enums } from './rpc.js';
@@ -31,7 +31,7 @@ type ValueOf<Field> = Field extends `${infer Type}[] ${number}`
     ? Named<Type>
     : never;
 
-/** The names of the fields that are always there. */
+/** The names of the fields that are always present. */
 type Present<Fields> = {
   [Name in keyof Fields]: Fields[Name] extends
     `${string}[] ${number}` | `${keyof Scalars | keyof typeof enums} ${number}`
@@ -43,7 +43,7 @@ type Message<Fields> = { readonly [Name in Present<Fields>]: ValueOf<Fields[Name
   readonly [Name in Exclude<keyof Fields, Present<Fields>>]?: ValueOf<Fields[Name]>;
 };
 
-/** By full name. */
+/** Message types by fully qualified name. */
 export type Messages = { readonly [Name in keyof Table]: Message<Table[Name]> };
 
 type Ends = typeof methods;
@@ -53,12 +53,12 @@ type End<Type> = Type extends `stream ${infer Name}`
     ? Messages[FullName<Type>]
     : never;
 
-/** By service and name: request and response. */
+/** Request and response types by method path. */
 export type Methods = {
   readonly [Path in keyof Ends]: readonly [End<Ends[Path][0]>, End<Ends[Path][1]>];
 };
 
-// Those that code names.
+// Aliases for the messages that other modules refer to by name.
 export interface HeaderOnly {
   readonly header?: ResponseHeader;
 }

@@ -1,7 +1,7 @@
-// What etcd counts about its clients, under etcd's names, as plain numbers: the page /metrics is put together elsewhere.
+// Counters and gauges for client traffic, under etcd's metric names.
 import type { MethodRow } from './schema.js';
 
-/** One line of the page. */
+/** One Prometheus sample. */
 export interface Sample {
   readonly name: string;
   readonly type: 'counter' | 'gauge';
@@ -12,13 +12,13 @@ export interface Sample {
 
 type Method = Pick<MethodRow, 'service' | 'name' | 'path' | 'requestStream' | 'responseStream'>;
 
-/** Counts of one method. */
+/** The counters of one gRPC method. */
 interface MethodCounts {
   readonly method: Method;
   started: number;
   received: number;
   sent: number;
-  /** By gRPC's name of the status. */
+  /** Completed calls by gRPC status name. */
   readonly handled: Map<string, number>;
 }
 
@@ -39,7 +39,7 @@ export class EtcdMetrics {
   connections = 0;
   refusedConnections = 0;
 
-  /** The counts of a method: take them once, then add to them. */
+  /** Returns a method's counters. Callers keep the object and increment it directly. */
   of(method: Method): MethodCounts {
     let counts = this.#methods.get(method.path);
     if (!counts) {

@@ -1,5 +1,5 @@
-// Cuts the streams that asked for it (`hasleader`) when this member has been without a leader for three election
-// timeouts, so that their clients turn to another member.
+// Ends streams that set `hasleader` once this member has had no leader for three election timeouts,
+// so that their clients fail over to another member.
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { StoreNode } from '../member-api.js';
@@ -20,7 +20,7 @@ export class LeaderGuard {
     });
   }
 
-  /** The returned function takes the stream out again. */
+  /** Registers a stream and returns a function that unregisters it. */
   add(cut: (error: StoreError) => void): () => void {
     this.#streams.add(cut);
     return () => {

@@ -1,4 +1,4 @@
-// Turns: at most so many answers are being given at once; the others wait, first come first served.
+// Limits the number of concurrent HTTP responses. Excess requests wait in FIFO order.
 import type { ServerResponse } from 'node:http';
 
 export class Turns {
@@ -10,7 +10,10 @@ export class Turns {
     this.#max = max;
   }
 
-  /** Calls `begin` when it is its turn, which ends with the response; never, when the client goes away before. */
+  /**
+   * Calls `begin` when a slot is free, unless the client disconnects first. The slot is released
+   * when the response closes.
+   */
   take(response: ServerResponse, begin: () => void): void {
     const start = (): void => {
       this.#taken++;

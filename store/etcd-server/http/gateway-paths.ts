@@ -1,4 +1,4 @@
-// Where the gateway has etcd's methods, as the options of its .proto files say. Answered to POST alone.
+// The gateway's POST routes, from the HTTP annotations in etcd's .proto files.
 import type { Methods } from '../messages.js';
 
 type Path = keyof Methods;

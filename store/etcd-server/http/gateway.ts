@@ -1,6 +1,6 @@
-// The JSON gateway: etcd's methods over plain HTTP, one POST a call, its path from gateway-paths.ts. The answer of a
-// stream is one JSON object a line, {"result": …} or at its end {"error": …}. Who calls is said by a token alone: a
-// client certificate proves the connection here, not a user (as in etcd).
+// The JSON gateway, which serves each etcd method as an HTTP POST. A streaming response has one
+// JSON object per line: {"result": …}, or a final {"error": …}. As in etcd, only a token identifies
+// the user. A client certificate authenticates only the connection.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Metadata } from '@grpc/grpc-js';
 import type { Caller, StoreNode } from '../../member-api.js';
@@ -19,18 +19,21 @@ import { Turns } from './concurrency-limit.js';
 export interface GatewayOptions {
   /** etcd --max-request-bytes. */
   readonly maxRequestBytes: number;
-  /** As etcd's --max-concurrent-streams: its gateway calls the server over one connection. More wait for their turn. */
+  /**
+   * etcd --max-concurrent-streams, which limits etcd's gateway because it uses one gRPC connection.
+   * Excess calls wait.
+   */
   readonly callsMax: number;
-  /** Who takes nothing of an answer for this long is cut off (store/etcd-server/slow-reader-timeout.ts). */
+  /** A response is aborted if the client reads nothing for this long. */
   readonly unreadMs: number;
-  /** Told of failures that nobody foresaw. */
+  /** Called with unexpected errors. */
   readonly report: (error: unknown) => void;
 }
 
-/** What gRPC lets through beyond the request's own limit; base64 makes four characters of three bytes. */
+/** The allowance that gRPC adds to the request limit. Base64 then expands the total by 4/3. */
 const overheadBytes = 512 * 1024;
 const charactersPerByte = 4 / 3;
-/** Where the gateway was before etcd 3.4; it answers there to this day. */
+/** The gateway prefix before etcd 3.4, which etcd still serves. */
 const formerRoot = /^\/v3beta\//;
 
 export class Gateway {
@@ -54,7 +57,7 @@ export class Gateway {
     this.#charactersMax = Math.ceil((maxRequestBytes + overheadBytes) * charactersPerByte);
   }
 
-  /** False: the path is none of the gateway's. */
+  /** Returns false if the path does not belong to the gateway. */
   handle(request: IncomingMessage, response: ServerResponse, asked: string): boolean {
     const path = asked.replace(formerRoot, '/v3/');
     if (path !== '/v3' && !path.startsWith('/v3/')) return false;
@@ -85,7 +88,7 @@ export class Gateway {
     try {
       const values: unknown[] = [];
       for await (const each of jsonValuesOf(request, this.#charactersMax)) values.push(each);
-      // One message is meant; what follows it is not looked at, as by etcd.
+      // As in etcd, any values after the first are ignored.
       const message = messageFromJson(method.request.name, values[0]);
       call.check(method.path, message);
       const answered = await handle(message, call);
@@ -123,7 +126,7 @@ export class Gateway {
       let asked = 0;
       for await (const value of jsonValuesOf(request, this.#charactersMax))
         if (method.requestStream || asked++ === 0) await ask(value);
-      // A body without anything is a message without anything.
+      // An empty body is an empty message.
       if (!method.requestStream && asked === 0) await ask(undefined);
       incoming.halfClosed();
     };
@@ -142,16 +145,16 @@ async function* jsonValuesOf(request: IncomingMessage, charactersMax: number): A
 
 async function* bodyOf(request: IncomingMessage): AsyncGenerator<Uint8Array> {
   try {
-    // The answer still goes out on the socket when the rest of the body is of no interest.
+    // Keep the socket open on an early return, so that the response can still be sent.
     for await (const chunk of request.iterator({ destroyOnReturn: false }))
-      yield chunk as Uint8Array; // as: no encoding is set
+      yield chunk as Uint8Array; // Safe because no encoding is set.
   } catch {
-    // The client went away: nothing else can keep its body from being read.
+    // Reading the body fails only when the client disconnects.
     throw new CallError(statusCode.cancelled, 'context canceled');
   }
 }
 
-/** The headers that the gateway of etcd hands on as metadata. */
+/** Builds a Call from the headers that etcd's gateway forwards as gRPC metadata. */
 class GatewayCall implements Call {
   readonly signal: AbortSignal;
   readonly needsLeader: boolean;
@@ -177,7 +180,7 @@ class GatewayCall implements Call {
     return callerOf(this.#node, this.#token);
   }
 
-  /** Throws StoreError: refused before any handler sees it. */
+  /** Throws a StoreError if the call must be rejected before its handler runs. */
   check(path: string, message: unknown): void {
     const metadata = new Metadata();
     if (this.needsLeader) metadata.set('hasleader', 'true');

@@ -1,5 +1,5 @@
-// What the client URLs answer to who does not speak gRPC: the gateway, the pages of the member's condition, its metrics. The same without
-// the gateway answers on --listen-metrics-urls.
+// Routes non-gRPC requests to the JSON gateway, the health endpoints and /metrics. The
+// --listen-metrics-urls use the same handler without the gateway.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { metricsContentType, metricsText, type MetricFamily } from '../../../runtime/metrics.js';
 import type { StoreNode } from '../../member-api.js';
@@ -11,9 +11,9 @@ import { isStatusPage, statusPage, type Page } from './health-endpoints.js';
 export interface HttpParts {
   readonly node: StoreNode;
   readonly metrics: () => readonly MetricFamily[];
-  /** Absent: only pages. */
+  /** If absent, only health and metrics are served. */
   readonly gateway?: Gateway;
-  /** Told of failures that nobody foresaw. */
+  /** Called with unexpected errors. */
   readonly report: (error: unknown) => void;
 }
 
@@ -59,7 +59,7 @@ function answer(response: ServerResponse, { status, type, body }: Page): void {
   response.end(response.req.method === 'HEAD' ? undefined : body);
 }
 
-/** A URL that cannot be read is that of no page. */
+/** Splits the URL without validating it. A malformed URL matches no route. */
 function targetOf({ url = '' }: IncomingMessage): { path: string; query: URLSearchParams } {
   const [path = '', query = ''] = url.split('?', 2);
   return { path, query: new URLSearchParams(query) };

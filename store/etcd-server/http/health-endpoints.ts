@@ -1,5 +1,5 @@
-// The pages about a member's condition: /version, /health (since 3.0), /livez and /readyz with a check each below them
-// (since 3.5.11). They ask for no user; they tell nothing but whether it works.
+// etcd's unauthenticated status endpoints: /version, /health (since etcd 3.0), and /livez and
+// /readyz with a subpath per check (since 3.5.11).
 import { StoreError } from '../../errors.js';
 import type { StoreNode } from '../../member-api.js';
 import { clusterVersion, etcdVersion, storageVersion } from '../version.js';
@@ -17,7 +17,7 @@ export function isStatusPage(path: string): boolean {
   return ['/version', '/health', '/debug/vars'].includes(path) || checksAt(path) !== undefined;
 }
 
-/** `path`: one that isStatusPage says yes to. */
+/** `path` must satisfy isStatusPage. */
 export async function statusPage(
   node: StoreNode,
   path: string,
@@ -29,7 +29,7 @@ export async function statusPage(
   return checksPage(node, path, checksAt(path) ?? [], query);
 }
 
-/** /readyz, and /readyz/serializable_read for one check alone. */
+/** Returns the checks for a path: all for /readyz, or one for /readyz/serializable_read. */
 function checksAt(path: string): readonly CheckName[] | undefined {
   const [, root = '', name, ...more] = path.replace(/\/$/, '').split('/');
   if ((root !== 'livez' && root !== 'readyz') || more.length > 0) return undefined;
@@ -38,7 +38,7 @@ function checksAt(path: string): readonly CheckName[] | undefined {
     ? names
     : names.some((each) => each === name)
       ? [name as CheckName]
-      : undefined; // as: just found
+      : undefined; // Safe because the name is in `names`.
 }
 
 function versionPage(): Page {
@@ -50,7 +50,7 @@ function versionPage(): Page {
   return { status: 200, type: json, body: JSON.stringify(versions) };
 }
 
-/** What Go's programs show there, as far as it means anything here. */
+/** Serves the subset of Go's expvar page that applies to this server. */
 async function variablesPage(node: StoreNode): Promise<Page> {
   const { memberId } = node.header();
   const { leader, raftTerm, raftIndex, raftAppliedIndex } = await node.maintenance.status();
@@ -69,14 +69,14 @@ async function variablesPage(node: StoreNode): Promise<Page> {
   return { status: 200, type: json, body: JSON.stringify(variables) };
 }
 
-/** `?exclude=NOSPACE` looks past an alarm, `?serializable=true` past the other members. */
+/** `?exclude=NOSPACE` ignores an alarm. `?serializable=true` checks only the local member. */
 async function healthPage(node: StoreNode, query: URLSearchParams): Promise<Page> {
   const reason = await illness(node, query);
   const body = JSON.stringify({ health: reason === '' ? 'true' : 'false', reason });
   return { status: reason === '' ? 200 : 503, type: json, body };
 }
 
-/** '' = healthy. */
+/** Returns an empty string if the member is healthy. */
 async function illness(node: StoreNode, query: URLSearchParams): Promise<string> {
   const excluded = query.getAll('exclude').map((name) => name.toLowerCase());
   const isLocal = query.get('serializable') === 'true';
@@ -101,7 +101,7 @@ async function readFailure(node: StoreNode, linearizable: boolean): Promise<stri
 
 type Check = (node: StoreNode) => Promise<string | undefined>;
 
-/** Each answers why it failed, if it did. */
+/** Each check returns the reason for its failure, or undefined. */
 const checks = {
   data_corruption: async (node) => {
     const { alarms } = await node.storeFor().status();
@@ -119,7 +119,7 @@ const checksOf: Readonly<Record<'livez' | 'readyz', readonly CheckName[]>> = {
   readyz: ['data_corruption', 'linearizable_read', 'non_learner', 'serializable_read'],
 };
 
-/** `?exclude=NAME`, `?allowlist=NAME`: which to run; `?verbose`: what each said. */
+/** `?exclude=NAME` and `?allowlist=NAME` select the checks. `?verbose` lists their results. */
 async function checksPage(
   node: StoreNode,
   path: string,

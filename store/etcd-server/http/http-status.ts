@@ -1,16 +1,16 @@
-// A failed call as the gateway tells it: gRPC's status, the HTTP status it stands for, and the text clients match on.
+// Formats gateway errors with the gRPC status, the corresponding HTTP status and etcd's message.
 import { STATUS_CODES, type ServerResponse } from 'node:http';
 import { Http2ServerResponse } from 'node:http2';
 import { statusOf as grpcStatusOf } from '../grpc-call.js';
 
 export interface CallStatus {
-  /** gRPC's. */
+  /** The gRPC status code. */
   readonly code: number;
   readonly http: number;
   readonly message: string;
 }
 
-/** By gRPC's status, from 0. */
+/** HTTP statuses, indexed by gRPC status code. */
 const httpStatuses = [
   200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500,
 ];
@@ -22,7 +22,7 @@ export function statusOf(error: unknown, report: (error: unknown) => void): Call
   return { code, message: details, http };
 }
 
-/** With what each release of the gateway puts in: `error` (3.4), `message` and `code` (all). */
+/** Sends the fields of every gateway version: `error` (3.4), and `message` and `code` (all). */
 export function answerError(response: ServerResponse, { code, http, message }: CallStatus): void {
   if (response.headersSent || response.destroyed) {
     response.destroy();
@@ -34,7 +34,7 @@ export function answerError(response: ServerResponse, { code, http, message }: C
   response.end(JSON.stringify({ error: message, message, code }));
 }
 
-/** What is left of the request's body is not waited for. */
+/** Closes the connection or stream after the response, instead of reading the rest of the body. */
 export function leaveBody(response: ServerResponse): void {
   if (response.req.complete) return;
   const either: unknown = response;
@@ -48,7 +48,7 @@ export function leaveBody(response: ServerResponse): void {
   });
 }
 
-/** The last line of a stream that failed. */
+/** Formats the last line of a failed stream. */
 export function errorLine({ code, http, message }: CallStatus): string {
   const http_status = STATUS_CODES[http] ?? '';
   const error = { grpc_code: code, http_code: http, message, http_status, code };

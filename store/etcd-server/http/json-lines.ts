@@ -1,4 +1,4 @@
-// JsonLines: the answers of a stream, one JSON object a line.
+// Writes a streaming response as one JSON object per line.
 import type { ServerResponse } from 'node:http';
 import type { Outgoing } from '../handler-types.js';
 import type { MessageType } from '../codec.js';
@@ -29,7 +29,7 @@ export class JsonLines implements Outgoing<unknown> {
     return this.#response.write(`${JSON.stringify({ result })}\n`);
   }
 
-  /** A stream that fails before its first answer fails as any other call. */
+  /** A stream that fails before its first message gets an ordinary error response. */
   end(error?: unknown): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -1,6 +1,6 @@
-// etcd's messages as JSON and back, as the gRPC gateway of etcd prints them: fields under their names in the .proto,
-// 64-bit numbers as strings, bytes in base64, enums by name, zero values left out. Taken in are also lowerCamelCase names,
-// numbers for numbers and enums, and null for "not given"; fields nobody knows are skipped.
+// Converts etcd messages to and from the JSON of etcd's gRPC gateway: .proto field names, 64-bit
+// integers as strings, bytes in base64, enums by name, and zero values omitted. Input may also use
+// lowerCamelCase names, JSON numbers for integers and enums, and null. Unknown fields are ignored.
 import { CallError, statusCode } from '../handler-types.js';
 import { untypedMessage } from '../codec.js';
 import { schema, type FieldRow } from '../schema.js';
@@ -9,15 +9,15 @@ interface Struct {
   readonly [name: string]: unknown;
 }
 
-/** `message` may be any part of one of type `name`. */
+/** `message` may be a partial message of type `name`. */
 export function messageToJson(name: string, message: unknown): Struct {
-  const from = message as Struct; // as: the caller's type name says so
+  const from = message as Struct; // Safe because `name` is a message type.
   const json: Record<string, unknown> = {};
   for (const field of fieldsOf(name)) {
     const value = from[field.name];
     if (value === undefined) continue;
     if (field.isRepeated) {
-      const list = value as readonly unknown[]; // as: see from
+      const list = value as readonly unknown[]; // Safe because the field is repeated.
       if (list.length > 0) json[field.name] = list.map((each) => valueToJson(field, each));
     } else if (field.isOneof || !isZero(value)) {
       json[field.name] = valueToJson(field, value);
@@ -36,7 +36,8 @@ function valueToJson(field: FieldRow, value: unknown): unknown {
     case 'message':
       return messageToJson(field.type, value);
     case 'bytes': {
-      const { buffer, byteOffset, byteLength } = value as Uint8Array; // as: the schema says so
+      // Safe because the field kind is bytes.
+      const { buffer, byteOffset, byteLength } = value as Uint8Array;
       return Buffer.from(buffer, byteOffset, byteLength).toString('base64');
     }
     case 'int64':
@@ -54,7 +55,10 @@ function enumName(type: string, number: number): string | undefined {
   return values.find(([, each]) => each === number)?.[0];
 }
 
-/** A whole message, with its defaults. Throws CallError (InvalidArgument) that says what does not fit. */
+/**
+ * Returns a complete message with defaults filled in.
+ * @throws CallError (InvalidArgument) if the JSON does not match the message type.
+ */
 export function messageFromJson(name: string, json: unknown): unknown {
   const type = untypedMessage(name);
   const part = structOf(name, json ?? {});
@@ -102,7 +106,7 @@ function valueOf(field: FieldRow, json: unknown): unknown {
   }
 }
 
-/** With or without padding, in either of the two alphabets. */
+/** Accepts standard and URL-safe base64, with or without padding. */
 function bytesOf({ name }: FieldRow, json: unknown): Uint8Array {
   const text = typeof json === 'string' ? json.replace(/={1,2}$/, '') : undefined;
   if (text === undefined || !/^[\w+/-]*$/.test(text) || text.length % 4 === 1)
@@ -131,7 +135,8 @@ function numberOf(field: FieldRow, json: unknown): number | bigint {
   if (typeof text !== 'string' || !/^-?\d{1,20}$/.test(text))
     throw wrong(`${field.name} must be an integer`);
   const number = BigInt(text);
-  const [min, max] = limits[field.kind as keyof typeof limits]; // as: the other kinds were dealt with
+  // Safe because parseValue handles the other kinds.
+  const [min, max] = limits[field.kind as keyof typeof limits];
   if (number < min || number > max) throw wrong(`${field.name} is out of range`);
   if (field.isIdentity) return number;
   const counter = Number(number);

@@ -1,5 +1,5 @@
-// JsonValues: cuts a body that arrives in pieces into the JSON objects in it, one after the other, as the streaming
-// methods take them. Integers too long for a double become strings, so that 64-bit numbers keep their digits.
+// Splits a chunked request body into consecutive JSON values, for the streaming methods. Integers
+// too large for a double become strings, so that 64-bit values stay exact.
 import { CallError, statusCode } from '../handler-types.js';
 
 const character = {
@@ -11,24 +11,24 @@ const character = {
   closeBracket: 0x5d,
 } as const;
 
-/** What reads a message calls itself for each level; a transaction within others has a few. */
+/** Bounds the recursion of the message parser. Nested transactions need only a few levels. */
 const depthMax = 1_000;
 
 export class JsonValues {
   readonly #charactersMax: number;
   readonly #decoder = new TextDecoder('utf-8', { fatal: true });
-  /** What has come of the value being read, and how far it was looked at. */
+  /** The buffered input of the current value. `#offset` is how far it has been scanned. */
   #text = '';
   #at = 0;
   #depth = 0;
   #isInString = false;
 
-  /** @param charactersMax of one value; more is ResourceExhausted */
+  /** @param maxCharacters The size limit of one value. A larger value is ResourceExhausted. */
   constructor(charactersMax: number) {
     this.#charactersMax = charactersMax;
   }
 
-  /** The objects that are whole now. Throws CallError. */
+  /** Returns the values that this chunk completes. Throws a CallError for invalid input. */
   push(chunk: Uint8Array): unknown[] {
     this.#text += this.#decode(chunk);
     const values: unknown[] = [];
@@ -44,7 +44,7 @@ export class JsonValues {
     return values;
   }
 
-  /** What is left when the body is over: nothing, or a value that is no object. Throws CallError. */
+  /** Parses any input that remains at the end of the body. Throws a CallError if it is invalid. */
   end(): unknown[] {
     const rest = this.#text.trim();
     this.#text = '';
@@ -59,7 +59,7 @@ export class JsonValues {
     }
   }
 
-  /** Behind the brace that closes the first value; undefined: it is not there yet. */
+  /** Returns the offset after the first value, or undefined if the value is incomplete. */
   #endOfValue(): number | undefined {
     while (this.#at < this.#text.length) {
       const code = this.#text.charCodeAt(this.#at++);
@@ -81,7 +81,10 @@ export class JsonValues {
   }
 }
 
-/** A string (an unfinished one to its end, so that each character is met once), to be left alone, or an integer of more digits than a double always keeps. */
+/**
+ * Matches a string, which is left unchanged, or an integer of 16 or more digits. An unterminated
+ * string matches to the end, which keeps the scan linear.
+ */
 const stringOrLongInteger = /"(?:[^"\\]|\\[^]?)*(?:"|$)|(?<![\w.+-])-?\d{16,}(?![\w.])/g;
 
 function parse(text: string): unknown {

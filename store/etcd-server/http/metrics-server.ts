@@ -1,15 +1,15 @@
-// Servers for plain requests alone: the pages of --listen-metrics-urls, and with the gateway --listen-client-http-urls.
+// The HTTP-only server for --listen-metrics-urls and --listen-client-http-urls.
 import { givenServer } from '../../../runtime/net/http1-pipelining.js';
 import { listen, type ListenerOptions } from '../listener.js';
 import { plainHttp2, type HttpHandler } from '../grpc-http-mux.js';
 
 export interface PagesServer {
-  /** As given, with the ports that were taken. */
+  /** The configured URLs, with the ports that were bound. */
   readonly urls: readonly string[];
   close(): Promise<void>;
 }
 
-/** Errors: those of listenTo. */
+/** @throws TypeError for an invalid URL, or a system error such as EADDRINUSE. */
 export async function startPagesServer(
   urls: readonly string[],
   handler: HttpHandler,

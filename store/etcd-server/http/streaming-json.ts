@@ -1,17 +1,20 @@
-// Long answers of the JSON gateway. They come encoded (store/etcd-server/chunked-encoder.ts), and are printed element by element from those
-// bytes, in many turns of the event loop and at the pace the client reads. Read next: json-messages.ts.
+// Streams large gateway responses. They arrive protobuf-encoded and are converted to JSON element
+// by element, yielding to the event loop and respecting backpressure.
 import type { ServerResponse } from 'node:http';
 import { setImmediate } from 'node:timers';
 import { untypedMessage } from '../codec.js';
 import { WireReader, wireTypes } from '../wire.js';
 import { messageToJson } from './json-messages.js';
 
-/** Shorter ones are printed at once. */
+/** Smaller messages are converted in one step. */
 const longBytes = 16 * 1024;
 const chunkCharacters = 64 * 1024;
 const elementsPerTurn = 10_000;
 
-/** As JSON.stringify(messageToJson(…)) of the message, in pieces; undefined where others may have their turn. */
+/**
+ * Yields `JSON.stringify(messageToJson(…))` in pieces. Undefined marks a point at which the caller
+ * should yield to the event loop.
+ */
 export function* jsonPieces(name: string, bytes: Uint8Array): Generator<string | undefined> {
   const type = untypedMessage(name);
   if (bytes.length < longBytes) {
@@ -33,7 +36,7 @@ export function* jsonPieces(name: string, bytes: Uint8Array): Generator<string |
   yield lead === '{' ? '{}' : '}';
 }
 
-/** Of one message in several parts the parts follow each other. */
+/** Merges the occurrences of a singular message field, which protobuf does by concatenation. */
 function joined(parts: readonly Uint8Array[]): Uint8Array {
   const [only, ...others] = parts;
   return only !== undefined && others.length === 0 ? only : Buffer.concat(parts);
@@ -50,9 +53,9 @@ function* listPieces(type: string, list: readonly Uint8Array[]): Generator<strin
 }
 
 interface Parts {
-  /** Encoded, by their field's number. */
+  /** The encoded message-typed fields, by field number. */
   readonly messages: ReadonlyMap<number, readonly Uint8Array[]>;
-  /** The message without them. */
+  /** The encoding of all other fields. */
   readonly rest: Uint8Array;
 }
 
@@ -80,7 +83,7 @@ function* split(name: string, bytes: Uint8Array): Generator<undefined, Parts> {
   return { messages, rest: Buffer.concat(rest) };
 }
 
-/** `signal`: the client went away. */
+/** `signal` aborts when the client disconnects. */
 export async function writeLongJson(
   response: ServerResponse,
   name: string,
