@@ -1,4 +1,4 @@
-// Flags of admission: which plugins run, and what they are to do.
+// Flags that select and configure admission plugins.
 import { must, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
 import { admissionPlugins, integerIn, nonEmpty } from './parser/value-parsers.js';
 
@@ -43,11 +43,11 @@ export interface AdmissionConfig {
   readonly enabled: readonly string[];
   readonly disabled: readonly string[];
   readonly configFile: string | undefined;
-  /** How long Pods tolerate a node that is gone. */
+  /** The default tolerationSeconds for the not-ready and unreachable node taints. */
   readonly tolerationSeconds: { readonly notReady: number; readonly unreachable: number };
 }
 
-/** Throws UsageError. */
+/** @throws UsageError if a plugin is both enabled and disabled. */
 export function admissionConfig(values: FlagValues<typeof admissionFlags>): AdmissionConfig {
   const enabled = values['enable-admission-plugins'] ?? [];
   const disabled = values['disable-admission-plugins'] ?? [];

@@ -1,4 +1,4 @@
-// The names of kube-apiserver's admission plugins, in the order in which it asks them; 1.36.
+// The admission plugins of kube-apiserver 1.36, in the order in which it runs them.
 export const pluginOrder: readonly string[] =
   `AlwaysAdmit NamespaceAutoProvision NamespaceLifecycle NamespaceExists LimitPodHardAntiAffinityTopology LimitRanger
   ServiceAccount NodeRestriction TaintNodesByCondition AlwaysPullImages ImagePolicyWebhook PodSecurity PodNodeSelector

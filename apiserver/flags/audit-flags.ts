@@ -1,4 +1,4 @@
-// Flags of the audit log: where it goes, what comes into it, how much of it is kept.
+// Flags for the audit log's destination, policy and rotation.
 import { must, type FlagTable, type FlagValues } from './parser/parse.js';
 import { boolean, integerIn, nonEmpty } from './parser/value-parsers.js';
 
@@ -42,7 +42,7 @@ export const auditFlags = {
 } as const satisfies FlagTable;
 
 export interface AuditConfig {
-  /** `-`: stdout; undefined: there is no log. */
+  /** `-` selects stdout, and undefined disables the audit log. */
   readonly path: string | undefined;
   readonly policyFile: string | undefined;
   readonly rotation: AuditRotation;
@@ -50,9 +50,9 @@ export interface AuditConfig {
 
 export interface AuditRotation {
   readonly bytesMax: number;
-  /** Old files; 0: any number. */
+  /** The number of rotated files to retain. 0 means no limit. */
   readonly countMax: number;
-  /** 0: they stay. */
+  /** The number of days to retain rotated files. 0 means no limit. */
   readonly daysMax: number;
   readonly isPacked: boolean;
 }

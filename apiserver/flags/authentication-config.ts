@@ -1,17 +1,18 @@
-// What the flags of authentication-flags.ts come to. Throws UsageError, in kube-apiserver's words, for those that contradict each other.
+// Builds the authentication configuration from flags. Conflicting flags cause a UsageError with
+// kube-apiserver's message.
 import { must, UsageError, type FlagValues } from './parser/parse.js';
 import type { signInFlags } from './authentication-flags.js';
 
 export interface SignInConfig {
-  /** Of --authentication-config. */
+  /** The path from --authentication-config. */
   readonly file: string | undefined;
   readonly oidc: OidcConfig | undefined;
   readonly webhook: TokenWebhookConfig | undefined;
-  /** By --anonymous-auth: no file may say otherwise. */
+  /** True if --anonymous-auth was set. The configuration file must not set `anonymous` then. */
   readonly isAnonymousChosen: boolean;
 }
 
-/** Texts that were not given are ''. */
+/** Strings that were not provided are empty. */
 export interface OidcConfig {
   readonly issuerUrl: string;
   readonly clientId: string;
@@ -25,7 +26,7 @@ export interface OidcConfig {
 }
 
 export interface TokenWebhookConfig {
-  /** A kubeconfig. */
+  /** The path of the webhook's kubeconfig. */
   readonly file: string;
   readonly version: 'v1' | 'v1beta1';
   readonly rememberedMs: number;

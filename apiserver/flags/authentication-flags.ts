@@ -1,6 +1,12 @@
-// Flags of users whom others know: OpenID Connect issuers, and a webhook that is asked whose a token is.
+// Flags for external authenticators: OIDC issuers and the TokenReview webhook.
 import type { FlagTable } from './parser/parse.js';
-import { claimValues, durationIn, nonEmpty, oneOf, signingAlgorithms } from './parser/value-parsers.js';
+import {
+  claimValues,
+  durationIn,
+  nonEmpty,
+  oneOf,
+  signingAlgorithms,
+} from './parser/value-parsers.js';
 
 const dayMs = 24 * 3600 * 1000;
 

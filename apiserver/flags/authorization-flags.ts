@@ -1,4 +1,4 @@
-// Flags that say who decides what users may do.
+// Flags that select and configure authorizers.
 import { must, UsageError, type FlagTable, type FlagValues } from './parser/parse.js';
 import {
   authorizationModes,
@@ -56,13 +56,12 @@ export const authorizationFlags = {
   },
 } as const satisfies FlagTable;
 
-/** Who decides what users may do. */
 export interface AuthorizationConfig {
-  /** In their order; none: the file says it. */
+  /** The modes in evaluation order. Empty if `configFile` defines the authorizers. */
   readonly modes: readonly AuthorizationMode[];
-  /** An AuthorizationConfiguration. */
+  /** The path of an AuthorizationConfiguration. */
   readonly configFile: string | undefined;
-  /** Of ABAC. */
+  /** The path of the ABAC policy file. */
   readonly policyFile: string | undefined;
   readonly webhook: {
     readonly configFile: string | undefined;
@@ -72,7 +71,7 @@ export interface AuthorizationConfig {
   };
 }
 
-/** Throws UsageError. */
+/** @throws UsageError if the flags conflict or a mode lacks its file. */
 export function authorizationConfig(
   values: FlagValues<typeof authorizationFlags>,
 ): AuthorizationConfig {

@@ -1,11 +1,11 @@
-// --auto-compaction-mode and --auto-compaction-retention, read as etcd reads them: a plain number counts hours in
-// periodic mode and revisions in revision mode; 0 switches the store's own compaction off.
+// Parses --auto-compaction-mode and --auto-compaction-retention as etcd does. A plain number means
+// hours in periodic mode and revisions in revision mode. 0 disables auto-compaction.
 import { UsageError } from './parser/parse.js';
 import { goDuration } from '../apimachinery/duration.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';
 
 const hourMs = 3_600_000;
-/** Ten years: what is longer is a mistake in the unit. */
+/** Ten years. A longer retention indicates a wrong unit. */
 const retentionMsMax = 10 * 365 * 24 * hourMs;
 
 export function autoCompaction(

@@ -1,5 +1,5 @@
-// TLS cipher suites by the names that Go's programs take in flags, as OpenSSL wants them. Those of TLS 1.3 cannot be chosen,
-// there as here: they are taken and change nothing.
+// Translates Go's TLS cipher suite names to OpenSSL's. As in Go, TLS 1.3 suites are not
+// configurable, so their names are accepted and ignored.
 import { list } from './parser/value-parsers.js';
 
 const suites = new Set(
@@ -19,11 +19,11 @@ const ofTls13 = [
 ];
 const gone = /_(RC4_128|3DES_EDE_CBC)_SHA$/;
 
-/** OpenSSL's names. */
+/** Parses a comma-separated list of Go names and returns the OpenSSL names. */
 export function cipherSuites(value: string): readonly string[] {
   return list(value).flatMap((name) => {
     if (ofTls13.includes(name)) return [];
-    if (gone.test(name)) throw new Error(`${name} is broken, and OpenSSL has it no more`);
+    if (gone.test(name)) throw new Error(`${name} is insecure and no longer supported by OpenSSL`);
     if (!suites.has(name)) throw new Error(`unexpected TLS cipher suite ${JSON.stringify(name)}`);
     return [openSslName(name)];
   });

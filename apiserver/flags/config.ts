@@ -1,5 +1,5 @@
-// Config: what a cluster is built from. Flags and environment, or the options of a program (library-options.ts), become one checked
-// value. Read next: server-flags.ts, the table of the flags.
+// Builds the validated server configuration from flags, environment variables or library options.
+// The flags are defined in server-flags.ts.
 import { join } from 'node:path';
 import { isGateOn } from './feature-gates.js';
 import { must, parseArguments, UsageError, type FlagValues } from './parser/parse.js';
@@ -20,77 +20,77 @@ export { UsageError } from './parser/parse.js';
 export interface Config {
   readonly bindAddress: string;
   readonly port: number;
-  /** Undefined: there is no folder; nothing is read or kept. */
+  /** If undefined, the server has no data directory and persists nothing. */
   readonly dataDir: string | undefined;
   readonly inMemory: boolean;
-  /** Where the admin's kubeconfig is written at the start; undefined: nowhere. */
+  /** The path that the admin kubeconfig is written to at startup. If undefined, none is written. */
   readonly kubeconfigPath: string | undefined;
-  /** Named by --kubeconfig. */
+  /** True if --kubeconfig was set explicitly. */
   readonly isKubeconfigChosen: boolean;
   readonly storageLayout: 'frontdesk' | 'kubernetes';
   readonly serviceIpRanges: readonly string[];
   readonly nodePortRange: readonly [number, number];
   readonly clientCaFile: string | undefined;
   readonly servingFiles: { readonly certificate: string; readonly key: string } | undefined;
-  /** Of --cert-dir: used when they are there. */
+  /** The files in --cert-dir. They are used if both exist. */
   readonly certDirFiles: { readonly certificate: string; readonly key: string } | undefined;
   readonly tokenFile: string | undefined;
   readonly authorization: AuthorizationConfig;
   readonly anonymous: 'public-paths' | 'all' | 'none';
-  /** Of users whom others know, or who act as others. */
+  /** The configuration of OIDC and webhook authentication. */
   readonly signIn: SignInConfig;
   readonly accountTokens: AccountTokensConfig;
   readonly frontProxy: FrontProxyConfig;
-  /** Whether they let in. */
+  /** Whether bootstrap token authentication is enabled. */
   readonly bootstrapTokens: boolean;
-  /** Of what lies in the store. */
+  /** The configuration of encryption at rest. */
   readonly encryption: { readonly path: string | undefined; readonly isReloaded: boolean };
   readonly audit: AuditConfig;
   readonly inFlight: { readonly readingMax: number; readonly writingMax: number };
-  /** Whether requests are shared out by priority levels. */
+  /** Whether API Priority and Fairness (APF) is enabled. */
   readonly isFair: boolean;
   readonly connectionsMax: number;
-  /** Of one connection; 0: HTTP/2 is not offered. */
+  /** The stream limit per connection. 0 disables HTTP/2. */
   readonly http2StreamsMax: number;
   readonly requestTimeoutMs: number;
   readonly watchTimeoutMinMs: number;
-  /** What keys begin with, e.g. `/registry`. */
+  /** The prefix of all storage keys, such as `/registry`. */
   readonly keyRoot: string;
-  /** 0: never. */
+  /** The compaction interval. 0 disables compaction. */
   readonly compactEveryMs: number;
-  /** 0: Events stay. */
+  /** The time to live of Events. 0 retains them forever. */
   readonly eventTtlMs: number;
-  /** The etcd that keeps the objects; undefined: a store in this process. */
+  /** The external etcd. If undefined, the server uses its embedded store. */
   readonly etcd: EtcdConfig | undefined;
   readonly store: MemberConfig;
   readonly admissionPlugins: AdmissionConfig;
-  /** `namespace/name` of a Service -> where webhooks behind it are answered. */
+  /** Maps a Service's `namespace/name` to the URL at which its webhooks are called. */
   readonly webhookServiceUrls: Readonly<Record<string, string>>;
-  /** Whether somebody may have the right to act as others for single actions. */
+  /** Whether constrained impersonation (KEP-5284) is enabled. */
   readonly constrainedImpersonation: boolean;
-  /** Whether StorageVersionMigrations are served, and done. */
+  /** Whether StorageVersionMigrations are served and executed. */
   readonly storageMigration: boolean;
   /** Whether containers may be privileged. */
   readonly allowPrivileged: boolean;
-  /** As in --controllers. */
+  /** The items of --controllers. */
   readonly controllers: readonly string[];
 }
 
-/** Of service accounts. */
+/** The configuration of ServiceAccount tokens. */
 export interface AccountTokensConfig {
   readonly issuers: readonly string[];
   readonly audiences: readonly string[];
   readonly keyFiles: readonly string[];
   readonly signingKeyFile: string | undefined;
-  /** 0: any time. */
+  /** The maximum token lifetime. 0 means no limit. */
   readonly secondsMax: number;
   readonly extendsExpiration: boolean;
   readonly jwksUrl: string | undefined;
 }
 
-/** Names of headers are in lower case. */
+/** The configuration of request header authentication. Header names are in lower case. */
 export interface FrontProxyConfig {
-  /** Undefined: no proxy is believed. */
+  /** If undefined, identity headers are not trusted. */
   readonly caFile: string | undefined;
   readonly allowedNames: readonly string[];
   readonly userHeaders: readonly string[];
@@ -99,27 +99,30 @@ export interface FrontProxyConfig {
   readonly extraPrefixes: readonly string[];
 }
 
-/** Of a server that has its process to itself. */
+/** Settings that apply only when the server runs as its own process. */
 export interface ProcessConfig {
   readonly readyFormat: 'text' | 'json';
   readonly exitWith: ExitWith;
-  /** Undefined: no page. */
+  /** If undefined, the web console is disabled. */
   readonly console: { readonly mayControl: boolean; readonly port: number } | undefined;
   readonly tracingConfigFile: string | undefined;
 }
 
-/** What the server does not outlive. */
+/** Whether the server stops when its parent process exits or its stdin closes. */
 export interface ExitWith {
   readonly parent: boolean;
   readonly stdin: boolean;
 }
 
-/** A client that leaves ends all its streams in one turn of the event loop: of 1,000 that takes 80 to 100 ms. */
+/**
+ * When a client disconnects, all its streams close in one event-loop iteration. That takes 80 to
+ * 100 ms for 1,000 streams.
+ */
 const http2StreamsUsual = 500;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Throws UsageError. */
+/** @throws UsageError for an unknown, invalid or conflicting flag. */
 export function parseFlags(argv: readonly string[], env: Environment = {}): Config & ProcessConfig {
   const { flags: values, words } = parseArguments(flags, argv, env);
   const [word] = words;
@@ -127,7 +130,7 @@ export function parseFlags(argv: readonly string[], env: Environment = {}): Conf
   return configOfProcess(values);
 }
 
-/** Throws UsageError. */
+/** @throws UsageError if the flags conflict. */
 export function configOfProcess(values: FlagValues<typeof flags>): Config & ProcessConfig {
   return {
     ...configOf(values),
@@ -141,13 +144,18 @@ export function configOfProcess(values: FlagValues<typeof flags>): Config & Proc
   };
 }
 
-/** What the values must not contradict is checked here. Throws UsageError. */
+/**
+ * Builds the configuration and validates combinations of flags.
+ * @throws UsageError if the flags conflict.
+ */
 export function configOf(values: FlagValues<typeof flags>): Config {
   const dataDir = values['data-dir'];
   const store = memberConfig(values);
   if (must(values, 'in-memory') && store.peers.listenUrls.length > 0) {
-    // It would come back without its votes.
-    throw new UsageError('a member of a cluster keeps its log: --in-memory cannot be one');
+    // After a restart, the member would have lost its Raft votes.
+    throw new UsageError(
+      '--in-memory cannot be used with --listen-peer-urls: a cluster member must persist its Raft log',
+    );
   }
   return {
     bindAddress: must(values, 'bind-address'),
@@ -225,7 +233,7 @@ function servingFiles(values: Values): Config['servingFiles'] {
   const key = values['tls-private-key-file'];
   if (certificate === undefined && key === undefined) return undefined;
   if (certificate === undefined || key === undefined) {
-    throw new UsageError('--tls-cert-file and --tls-private-key-file need each other');
+    throw new UsageError('--tls-cert-file and --tls-private-key-file must be specified together');
   }
   return { certificate, key };
 }
@@ -240,7 +248,7 @@ const urlsOfServices = (items: readonly string[] = []): Config['webhookServiceUr
     items.map((item) => [item.slice(0, item.indexOf('=')), item.slice(item.indexOf('=') + 1)]),
   );
 
-/** Where everybody may do everything, not everybody is let in. */
+/** With AlwaysAllow, anonymous requests are limited to public paths by default. */
 function anonymousMode(
   flag: boolean | undefined,
   modes: readonly AuthorizationMode[],

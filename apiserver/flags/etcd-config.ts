@@ -1,4 +1,4 @@
-// EtcdConfig: where the etcd is that an API server without a store of its own keeps its objects in.
+// Builds the configuration for connecting to an external etcd.
 import { must, UsageError, type FlagValues } from './parser/parse.js';
 import type { etcdFlags } from './etcd-flags.js';
 import type { MemberConfig } from './member-config.js';
@@ -11,7 +11,7 @@ export interface EtcdConfig {
   readonly readyMaxMs: number;
 }
 
-/** Undefined: the store is in this process. */
+/** Returns undefined if the server uses its embedded store. */
 export function etcdConfig(
   values: FlagValues<typeof etcdFlags>,
   member: MemberConfig,
@@ -20,12 +20,14 @@ export function etcdConfig(
   const certificate = values['etcd-certfile'];
   const key = values['etcd-keyfile'];
   if ((certificate === undefined) !== (key === undefined)) {
-    throw new UsageError('--etcd-certfile and --etcd-keyfile need each other');
+    throw new UsageError('--etcd-certfile and --etcd-keyfile must be specified together');
   }
   if (endpoints === undefined) return undefined;
   const { peers, clients } = member;
   if (peers.listenUrls.length + clients.listenUrls.length > 0) {
-    throw new UsageError('with --etcd-servers there is no store here that could listen');
+    throw new UsageError(
+      '--etcd-servers cannot be used with --listen-peer-urls or --listen-client-urls',
+    );
   }
   return {
     endpoints,

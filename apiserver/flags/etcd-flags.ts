@@ -1,4 +1,4 @@
-// The flags of an API server that keeps its objects in an etcd of somebody else's. Names and meanings are kube-apiserver's.
+// Flags for using an external etcd. Their names and meanings follow kube-apiserver.
 import { etcdServers, durationIn, keyPrefix, nonEmpty } from './parser/value-parsers.js';
 import type { FlagTable } from './parser/parse.js';
 

@@ -1,15 +1,15 @@
-// The feature gates of kube-apiserver 1.36, and what --feature-gates may say of each here. A gate may be given as things are; one
-// of other components, or of how kube-apiserver works inside, either way: nobody sees a difference. What is left would be
-// expected to change something, and is refused.
+// Validates --feature-gates against the gates of kube-apiserver 1.36. Most gates can only be set to
+// their default. Gates that do not affect the API accept either value. Any other setting is
+// rejected, because it would not have the effect that the user expects.
 import { boolean, list } from './parser/value-parsers.js';
 
-/** Those that are switched here, and how they are by default. */
+/** The gates that can be toggled, with their defaults. */
 const switchedGates = { StorageVersionMigrator: false, ConstrainedImpersonation: true };
 type SwitchedGate = keyof typeof switchedGates;
 
 const namesOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
-/** The API is as it is with them: on by default in 1.36, many for good. */
+/** Gates that are always enabled here. They are on by default in 1.36, and many are locked. */
 const on = namesOf(`
   APIResponseCompression APIServerIdentity APIServerTracing AggregatedDiscoveryRemoveBetaType
   AllowParsingUserUIDFromCertAuth AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors
@@ -44,7 +44,7 @@ const on = namesOf(`
   TranslateStreamCloseWebsocketRequests UnknownVersionInteroperabilityProxy UserNamespacesSupport
   VolumeAttributesClass WatchList WinDSR WinOverlay`);
 
-/** Off by default in 1.36. */
+/** Gates that are off by default in 1.36 and not implemented here. */
 const off = namesOf(`
   AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowOverwriteTerminationGracePeriodSeconds
   AllowUnsafeMalformedObjectDeletion CBORServingAndStorage ClusterTrustBundle ClusterTrustBundleProjection
@@ -55,7 +55,7 @@ const off = namesOf(`
   ShardedListAndWatch StorageVersionAPI TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling
   UserNamespacesHostNetworkSupport VolumeLimitScaling WorkloadAwarePreemption WorkloadWithJob`);
 
-/** Of the scheduler, of kubelets, of clients; or of caches and the like. */
+/** Gates of the scheduler, the kubelet and clients, or of internals such as caches. */
 const withoutEffect = namesOf(`
   APIServingWithRoutine AllowDNSOnlyNodeCSR AllowServiceExternalIPs AtomicFIFO CPUManagerPolicyAlphaOptions
   CPUManagerPolicyBetaOptions CRIListStreaming CSIVolumeHealth ChangeContainerStatusOnKubeletRestart
@@ -81,7 +81,10 @@ const withoutEffect = namesOf(`
   WatchCacheInitializationPostStartHook WatchListClient WindowsCPUAndMemoryAffinity WindowsGracefulNodeShutdown
   WindowsHostNetwork`);
 
-/** `NAME=BOOL`, comma separated; `kube:` may stand before a name. Throws an Error that says what is wrong. */
+/**
+ * Parses comma-separated `NAME=BOOL` pairs. A name may have the prefix `kube:`.
+ * @throws Error for an unknown gate or an unsupported value.
+ */
 export function featureGates(text: string): readonly string[] {
   const items = list(text).map((item) => item.replace(/^kube:/, ''));
   for (const item of items) {
@@ -97,13 +100,13 @@ function check(name: string, isWanted: boolean): void {
   if (name === 'AllBeta') throw new Error('AllBeta is not implemented');
   if (!on.has(name) && !off.has(name)) throw new Error(`unrecognized feature gate: ${name}`);
   if (isWanted && off.has(name)) throw new Error(`${name} is not implemented`);
-  if (!isWanted && on.has(name)) throw new Error(`${name} cannot be switched off`);
+  if (!isWanted && on.has(name)) throw new Error(`${name} cannot be disabled`);
 }
 
 export const isGateOn = (name: SwitchedGate, gates: readonly string[] | undefined): boolean =>
   lastWordOn(name, gates) ?? switchedGates[name];
 
-/** Of `NAME=BOOL` and, where that may be, NAME alone; undefined: nothing was said. */
+/** Returns the last value set for `name`, or undefined. A bare `NAME` means true. */
 export function lastWordOn(name: string, items: readonly string[] = []): boolean | undefined {
   const last = items.findLast((item) => item.split('=')[0] === name);
   return last === undefined ? undefined : boolean(last.split('=')[1] ?? 'true');

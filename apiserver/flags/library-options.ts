@@ -1,5 +1,5 @@
-// The cluster's flags as a program gives them: `--secure-port 0` is `securePort: 0`. The rows of server-flags.ts say which there
-// are, what they mean and what a good value is; this file only knows how a row's name and value are written in TypeScript.
+// Derives the options of startCluster from the flag table: `--secure-port 0` becomes `securePort:
+// 0`. The table supplies the help and validation; this file maps names and value types.
 import { configOf, type Config } from './config.js';
 import { didYouMean } from './parser/suggest.js';
 import { shown } from '../../store/index.js';
@@ -14,20 +14,27 @@ type CamelCase<Name extends string> = Name extends `${infer Head}-${infer Tail}`
   ? `${Head}${Capitalize<CamelCase<Tail>>}`
   : Name;
 
-/** Flags of the process, and those that are there for kube-apiserver's users only. */
+/** Excludes process flags and flags that are accepted only for kube-apiserver compatibility. */
 type IsOption<Name extends keyof Flags> = Name extends keyof typeof processFlags
   ? never
   : Flags[Name]['help'] extends `accepted and not used${string}`
     ? never
     : Name;
 
-/** Numbers, switches, lists and names as themselves; a duration as `1m30s` or in milliseconds; the rest as on the command line. */
+/**
+ * Numbers, booleans, lists and enums keep their types. A duration is a string such as `1m30s` or a
+ * number of milliseconds. Other values use their command-line syntax.
+ */
 type OptionValue<Row extends Flag<unknown>> = Row['value'] extends 'DURATION'
   ? string | number
   : ReturnType<Row['parse']> extends number | boolean | string | readonly string[]
     ? ReturnType<Row['parse']>
     : string;
 
+/**
+ * One camelCase option for each server flag, such as `securePort` for `--secure-port`. A duration
+ * is a string such as `1m30s` or a number of milliseconds.
+ */
 export type FlagOptions = {
   readonly [Name in keyof Flags as CamelCase<IsOption<Name>>]?:
     OptionValue<Flags[Name]> | undefined;
@@ -41,17 +48,17 @@ export interface OptionRow extends Flag<unknown> {
   readonly flag: string;
 }
 
-/** Other than a server that is started by hand, one in a program takes any free port and leaves nothing behind. */
+/** Unlike the CLI, the library defaults to a free port and writes nothing to disk. */
 const ownFallbacks: Readonly<Record<string, string | undefined>> = {
   'secure-port': '0',
   'data-dir': undefined,
   'in-memory': undefined,
 };
 
-/** What startCluster takes beside: for who mistypes it. */
+/** The options of startCluster that are not flags. They are used for typo suggestions. */
 const noFlags = ['crds', 'objects', 'log', 'clock', 'random', 'signal'];
 
-/** By the option's name. */
+/** The flag definitions, indexed by option name. */
 export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
   Object.entries<Flag<unknown>>(flags)
     .filter(([name]) => !Object.hasOwn(processFlags, name))
@@ -62,7 +69,7 @@ export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
     }),
 );
 
-/** A text about flags, in a program's words. `found` is told of each option that it names. */
+/** Replaces flag names in a message with option names, and calls `onOption` for each one. */
 export const inWordsOfOptions = (
   text: string,
   found: (option: string) => void = () => undefined,
@@ -74,7 +81,7 @@ export const inWordsOfOptions = (
     return option;
   });
 
-/** Throws UsageError. */
+/** @throws UsageError for an unknown, invalid or conflicting option. */
 export function configOfOptions(options: FlagOptions): Config {
   const texts = new Map<string, string>();
   for (const { flag, fallback } of optionRows.values()) {
@@ -94,7 +101,7 @@ export function configOfOptions(options: FlagOptions): Config {
     texts.set(row.flag, text);
   }
   if (options.inMemory === false && inMemory)
-    throw new UsageError('--data-dir is needed where --in-memory is false');
+    throw new UsageError('--data-dir is required when --in-memory is false');
   return configOf(valuesOf(flags, texts));
 }
 
@@ -107,14 +114,17 @@ const forms: Readonly<Record<string, string>> = {
 
 const formOf = (value: unknown): string => (Array.isArray(value) ? 'list' : typeof value);
 
-/** Any value makes a text, and `dataDir: 5` a folder: it is to be what the row reads from that text. */
+/**
+ * Checks that the value has the type that the flag's parser returns. Otherwise stringification
+ * would turn `dataDir: 5` into a valid path.
+ */
 function checkForm(value: unknown, text: string, { flag, parse }: OptionRow): void {
   if (typeof value === 'string') return;
   let form: string;
   try {
     form = formOf(parse(text));
   } catch {
-    return; // what is wrong with it is told with all others
+    return; // valuesOf reports the parse error.
   }
   const expected = forms[form] ?? 'a string';
   if (form !== formOf(value))

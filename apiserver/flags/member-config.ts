@@ -1,5 +1,5 @@
-// MemberConfig: what a member of the store's cluster is told, by `serve` and by `etcd` alike. Made from the values of the
-// store's flags (store-flags.ts); what the values must not contradict is checked here, in etcd's order and words.
+// Builds the configuration of a store member for the `serve` and `etcd` commands. Combinations of
+// flags are validated in etcd's order and with its messages.
 import type { SecureVersion } from 'node:tls';
 import { autoCompaction } from './auto-compaction.js';
 import { must, UsageError, type FlagValues } from './parser/parse.js';
@@ -7,36 +7,36 @@ import type { clusterFlags, etcdApiFlags, storeFlags } from './store-flags.js';
 import { hostAndPort, isSecure, type NamedPeer } from './parser/url-parsers.js';
 import type { AutoCompactionPolicy } from '../../store/index.js';
 
-/** Files of PEM texts. */
+/** The TLS settings of a listener. Paths refer to PEM files. */
 export interface TlsFiles {
   readonly certificate: string | undefined;
   readonly key: string | undefined;
-  /** Whose certificates the other side may present. */
+  /** The CA bundle that verifies the remote side's certificate. */
   readonly trusted: string | undefined;
-  /** The other side must present one. */
+  /** Whether a client certificate is required. */
   readonly clientCertAuth: boolean;
-  /** Make a certificate when none is given. */
+  /** Whether to generate a certificate if none is provided. */
   readonly auto: boolean;
-  /** Of members: shown to those they dial, where it is not the one above. */
+  /** A separate client certificate for outgoing peer connections. */
   readonly dialing?: { readonly certificate: string; readonly key: string };
-  /** Asked of the other side beyond a valid certificate. */
+  /** Requirements in addition to a valid certificate. */
   readonly limits?: TlsLimits;
 }
 
 export interface TlsLimits {
-  /** Certificates that were revoked. */
+  /** The path of the certificate revocation list. */
   readonly crlFile: string | undefined;
-  /** Common names and hosts, one of which a certificate must have; empty: any. */
+  /** The common names and hosts that a certificate must match. An empty list allows any. */
   readonly allowedNames: readonly string[];
   readonly allowedHosts: readonly string[];
-  /** OpenSSL's names; empty: its choice. */
+  /** OpenSSL cipher names. An empty list selects OpenSSL's defaults. */
   readonly ciphers: readonly string[];
   readonly minVersion: SecureVersion;
   readonly maxVersion: SecureVersion | undefined;
 }
 
 export interface PeerConfig {
-  /** Empty: a cluster of one that nobody can join. */
+  /** If empty, this is a single-member cluster that other members cannot join. */
   readonly listenUrls: readonly string[];
   readonly advertiseUrls: readonly string[];
   readonly initialCluster: readonly NamedPeer[];
@@ -46,17 +46,17 @@ export interface PeerConfig {
 }
 
 export interface ClientConfig {
-  /** Where etcd's API is served; empty: nowhere. */
+  /** The URLs that serve the etcd API. If empty, it is not served. */
   readonly listenUrls: readonly string[];
   readonly advertiseUrls: readonly string[];
   readonly tls: TlsFiles;
-  /** Where /metrics and /health are served, beside the above. */
+  /** Additional URLs that serve /metrics and /health. */
   readonly metricsUrls: readonly string[];
 }
 
 export interface SnapshotConfig {
   readonly intervalMs: number;
-  /** Undefined: in the data dir. */
+  /** If undefined, snapshots are written to the data directory. */
   readonly folder: string | undefined;
   readonly retention: number;
 }
@@ -70,7 +70,7 @@ export interface MemberConfig {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly snapshotEntries: number;
-  /** Undefined: no scheduled snapshots. */
+  /** If undefined, scheduled snapshots are disabled. */
   readonly snapshots: SnapshotConfig | undefined;
   readonly peers: PeerConfig;
   readonly clients: ClientConfig;
@@ -107,7 +107,7 @@ function snapshotConfig(values: StoreValues): SnapshotConfig | undefined {
   const intervalMs = must(values, 'snapshot-interval');
   if (intervalMs === 0) {
     if (values['snapshot-dir'] === undefined) return undefined;
-    throw new UsageError('--snapshot-dir does nothing without --snapshot-interval');
+    throw new UsageError('--snapshot-dir requires --snapshot-interval');
   }
   if (intervalMs < snapshotIntervalMsMin)
     throw new UsageError('--snapshot-interval must be at least one second');
@@ -120,7 +120,7 @@ function snapshotConfig(values: StoreValues): SnapshotConfig | undefined {
 
 const snapshotIntervalMsMin = 1_000;
 
-/** What is advertised is what is listened on, unless it is given. */
+/** The advertised URLs default to the listen URLs. */
 function peerConfig(values: StoreValues): PeerConfig {
   const listenUrls = values['listen-peer-urls'] ?? [];
   const advertiseUrls =
@@ -143,7 +143,7 @@ function peerConfig(values: StoreValues): PeerConfig {
   };
 }
 
-/** etcd's default: gives a member that is alone the ids it would have there. */
+/** etcd's default, so that a single member gets the same IDs as it would in etcd. */
 const ownPeerUrls: readonly string[] = ['http://localhost:2380'];
 
 function clientConfig(values: StoreValues): ClientConfig {
@@ -209,7 +209,7 @@ function checkMetricsUrls({ metricsUrls, tls }: ClientConfig): void {
   );
 }
 
-/** 0.0.0.0 and :: are listened on, but nobody can be sent there. */
+/** The wildcard addresses 0.0.0.0 and :: can be bound but not advertised. */
 function isReachable(url: string): boolean {
   return !['0.0.0.0', '::'].includes(hostAndPort(url).host);
 }

@@ -1,4 +1,4 @@
-// From flags to what the store is opened with: the one place where the names meet.
+// Converts the flag-derived MemberConfig to the options that open a store member.
 import { join } from 'node:path';
 import { UsageError } from './parser/parse.js';
 import type { MemberConfig } from './member-config.js';
@@ -36,6 +36,8 @@ function snapshotOptions(
   const { intervalMs, retention } = snapshots;
   const folder = snapshots.folder ?? (dataDir && join(dataDir, 'snapshots'));
   if (folder === undefined)
-    throw new UsageError('--snapshot-interval needs --snapshot-dir where there is no data dir');
+    throw new UsageError(
+      '--snapshot-interval requires --snapshot-dir when there is no data directory',
+    );
   return { snapshots: { intervalMs, retention, folder } };
 }

@@ -1,4 +1,4 @@
-// The flags of a server that has its process to itself: no cluster knows of them, and startCluster has no such options.
+// Flags that apply only when the server runs as its own process. They are not startCluster options.
 import type { FlagTable } from './parser/parse.js';
 import { boolean, consoleMode, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
 

@@ -1,4 +1,4 @@
-// Flags of a proxy in front of the server that says who its callers are.
+// Flags for an authenticating proxy that passes the user's identity in request headers.
 import type { FlagTable } from './parser/parse.js';
 import { headers, list, nonEmpty } from './parser/value-parsers.js';
 

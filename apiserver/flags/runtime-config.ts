@@ -1,6 +1,6 @@
-// What of the API may be switched on and off, with kube-apiserver's flags and names. So far that is one kind,
-// StorageVersionMigration, and who may act as others for single actions. Beside them, what is so anyway may be said; what would
-// change something, and does not here, is refused: whoever gives it expects something.
+// Defines --runtime-config and --feature-gates. Only StorageVersionMigration and constrained
+// impersonation can be toggled. Settings that match the current behavior are accepted, and settings
+// that would have to change it are rejected.
 import { featureGates, isGateOn, lastWordOn } from './feature-gates.js';
 import { UsageError, type FlagTable } from './parser/parse.js';
 import { boolean, list } from './parser/value-parsers.js';
@@ -8,7 +8,7 @@ import { boolean, list } from './parser/value-parsers.js';
 const migrationVersion = 'storagemigration.k8s.io/v1beta1';
 const migrationGate = 'StorageVersionMigrator';
 
-/** All that are stable in 1.36, and served. A test compares them with the schemas. */
+/** The stable API versions of 1.36, which are all served. A test compares them with the schemas. */
 export const stableVersions: ReadonlySet<string> = new Set(
   `v1 admissionregistration.k8s.io/v1 apiextensions.k8s.io/v1 apiregistration.k8s.io/v1 apps/v1
   authentication.k8s.io/v1 authorization.k8s.io/v1 autoscaling/v1 autoscaling/v2 batch/v1 certificates.k8s.io/v1
@@ -17,11 +17,14 @@ export const stableVersions: ReadonlySet<string> = new Set(
   storage.k8s.io/v1`.split(/\s+/),
 );
 
-/** Whole levels. `api/all` is neither: some of it is served, and some is not. */
+/** Keys for whole stability levels. `api/all` is in neither list, because it is partly served. */
 const levelsServed = ['api/ga', 'api/legacy'];
 const levelsOff = ['api/beta', 'api/alpha'];
 
-/** `VERSION=BOOL`, comma separated; VERSION alone means true. It may name a single resource: `apps/v1/deployments`. */
+/**
+ * Parses comma-separated `VERSION=BOOL` pairs, where a bare `VERSION` means true. A key may name a
+ * single resource, such as `apps/v1/deployments`.
+ */
 function versions(text: string): readonly string[] {
   const items = list(text);
   for (const item of items) {
@@ -38,9 +41,9 @@ function checkVersion(name: string, isWanted: boolean): void {
   const isOff = /\/v\d+(alpha|beta)\d+$/.test(version) || levelsOff.includes(name);
   if (isWanted && !isServed)
     throw new Error(
-      `${name} is not served; of the versions that are off by default only ${migrationVersion} can be`,
+      `${name} is not served; of the versions that are disabled by default, only ${migrationVersion} can be enabled`,
     );
-  if (!isWanted && !isOff) throw new Error(`${name} cannot be switched off`);
+  if (!isWanted && !isOff) throw new Error(`${name} cannot be disabled`);
 }
 
 export const apiSwitches = {
@@ -60,7 +63,9 @@ export const apiSwitches = {
   },
 } as const satisfies FlagTable;
 
-/** Upstream starts without the kind when its gate is off, and says so in its log. */
+/**
+ * If the gate is off, kube-apiserver logs that and starts without the kind. Here it is an error.
+ */
 export function servesStorageMigration(
   runtimeConfig: readonly string[] | undefined,
   gates: readonly string[] | undefined,

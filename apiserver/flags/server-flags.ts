@@ -1,5 +1,5 @@
-// The server's flags: the table that parsing, --help and docs/cli.md follow. Names and meanings are
-// kube-apiserver's and etcd's. Read next: config.ts (what becomes of them).
+// The server's flag table, which drives parsing, --help and the library's options. Names and
+// meanings follow kube-apiserver and etcd.
 import { accountFlags } from './service-account-flags.js';
 import { admissionFlags } from './admission-flags.js';
 import { auditFlags } from './audit-flags.js';

@@ -1,4 +1,4 @@
-// Flags of tokens that the cluster itself gives out.
+// Flags for ServiceAccount tokens and bootstrap tokens.
 import type { FlagTable } from './parser/parse.js';
 import { boolean, durationIn, httpsUrl, issuers, list, nonEmpty } from './parser/value-parsers.js';
 

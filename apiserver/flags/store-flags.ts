@@ -1,10 +1,10 @@
-// The flags of the store, as `serve` has them; `etcd` takes the same rows with etcd's defaults (cli/etcd/flags.ts). Names
-// and meanings are etcd's.
+// The store's flags, with the defaults of `serve`. The `etcd` command reuses them with etcd's
+// defaults. Names and meanings follow etcd.
 import type { FlagTable } from './parser/parse.js';
 import { boolean, durationIn, integerIn, nonEmpty, oneOf } from './parser/value-parsers.js';
 import { bindUrls, initialCluster, someUrls } from './parser/url-parsers.js';
 
-/** Limits and pace. */
+/** Flags for limits, compaction, Raft timing and snapshots. */
 export const storeFlags = {
   'quota-backend-bytes': {
     value: 'BYTES',
@@ -76,7 +76,7 @@ export const storeFlags = {
   },
 } as const satisfies FlagTable;
 
-/** Who the members are. */
+/** Flags for cluster membership and peer TLS. */
 export const clusterFlags = {
   name: {
     value: 'NAME',
@@ -146,7 +146,7 @@ export const clusterFlags = {
   },
 } as const satisfies FlagTable;
 
-/** etcd's API for etcdctl and other clients. */
+/** Flags for serving the etcd API to etcdctl and other clients. */
 export const etcdApiFlags = {
   'listen-client-urls': {
     value: 'URLS',

@@ -1,5 +1,5 @@
-// How --help orders the flags: what people look for first comes first. A flag that no group names is shown under "Other";
-// the rows that are accepted and not used come last. serve and etcd share the table: each shows what it has.
+// The sections of --help, most commonly used first. Unlisted flags appear under "Other", and
+// ignored flags come last. The `serve` and `etcd` commands share this table.
 
 export interface FlagGroup {
   readonly title: string;
@@ -8,7 +8,7 @@ export interface FlagGroup {
 
 export const flagGroups: readonly FlagGroup[] = [
   {
-    title: 'Where it serves and what it keeps',
+    title: 'General',
     names: [
       'secure-port',
       'bind-address',
@@ -27,7 +27,7 @@ export const flagGroups: readonly FlagGroup[] = [
     ],
   },
   {
-    title: 'Who may come in',
+    title: 'Authentication and authorization',
     names: [
       'token-auth-file',
       'client-ca-file',
@@ -48,7 +48,7 @@ export const flagGroups: readonly FlagGroup[] = [
     ],
   },
   {
-    title: 'The Kubernetes API',
+    title: 'Kubernetes API',
     names: [
       'service-cluster-ip-range',
       'service-node-port-range',
@@ -68,7 +68,7 @@ export const flagGroups: readonly FlagGroup[] = [
     ],
   },
   {
-    title: "A cluster of three or five (etcd's flags)",
+    title: 'Clustering (etcd flags)',
     names: [
       'name',
       'initial-cluster',
@@ -86,7 +86,7 @@ export const flagGroups: readonly FlagGroup[] = [
     ],
   },
   {
-    title: "etcd's own API",
+    title: 'etcd client API',
     names: [
       'listen-client-urls',
       'listen-client-http-urls',
@@ -108,7 +108,7 @@ export const flagGroups: readonly FlagGroup[] = [
     ],
   },
   {
-    title: 'Snapshots and history',
+    title: 'Snapshots and compaction',
     names: ['snapshot-*', 'auto-compaction-*', 'etcd-compaction-interval', 'event-ttl'],
   },
   {
@@ -122,6 +122,6 @@ export const flagGroups: readonly FlagGroup[] = [
       'quota-*',
     ],
   },
-  { title: 'An etcd of your own as the store', names: ['etcd-*', 'storage-layout'] },
-  { title: 'The log, and traces', names: ['log-*', 'logger', 'tracing-config-file'] },
+  { title: 'External etcd', names: ['etcd-*', 'storage-layout'] },
+  { title: 'Logging and tracing', names: ['log-*', 'logger', 'tracing-config-file'] },
 ];

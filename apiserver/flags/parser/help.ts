@@ -1,11 +1,11 @@
-// --help: the rows of a flag table in groups, as wide as the reader's terminal.
+// Formats a flag table for --help, grouped and wrapped to the terminal width.
 import type { Flag, FlagTable } from './parse.js';
 import { flagGroups } from './help-groups.js';
 
-/** Longer flags have their text on the next line. */
+/** The help of a flag that is wider than this starts on the next line. */
 const leftColumn = 34;
 const widthMin = 60;
-/** So few need no groups. */
+/** Tables with at most this many flags are printed without headings. */
 const flatMax = 12;
 
 const isIdle = ({ help }: Flag<unknown>): boolean => help.startsWith('accepted and not ');
@@ -18,7 +18,7 @@ export function describeFlags(table: FlagTable, width: number): string {
     .join('\n');
 }
 
-/** Each group below its title; of those without effect the names alone. */
+/** Formats each group under its heading. Ignored and unsupported flags are listed by name only. */
 export function describeGroups(table: FlagTable, width: number): string {
   if (Object.keys(table).length <= flatMax) return describeFlags(table, width);
   const titled = groupsOf(table).map(
@@ -31,8 +31,8 @@ export function describeGroups(table: FlagTable, width: number): string {
   };
   return [
     ...titled,
-    ...named('Accepted, and without effect here', isIdle),
-    ...named('Not built, and refused', isRefused),
+    ...named('Accepted for compatibility and ignored', isIdle),
+    ...named('Not implemented (rejected if set)', isRefused),
   ].join('\n\n');
 }
 
@@ -41,7 +41,7 @@ interface ShownGroup {
   readonly rows: FlagTable;
 }
 
-/** Of the flags that have an effect. */
+/** Groups the flags, leaving out those that are ignored or unsupported. */
 export function groupsOf(table: FlagTable): readonly ShownGroup[] {
   const left = new Map(Object.entries(table).filter(([, flag]) => !isWithoutUse(flag)));
   const take = (title: string, isWanted: (name: string) => boolean): ShownGroup => {
@@ -58,7 +58,7 @@ export function groupsOf(table: FlagTable): readonly ShownGroup[] {
   return [...groups, take('Other', () => true)].filter(({ rows }) => Object.keys(rows).length > 0);
 }
 
-/** `peer-*` stands for all that begin so. */
+/** A trailing `*`, as in `peer-*`, matches any suffix. */
 const fits = (name: string, pattern: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 

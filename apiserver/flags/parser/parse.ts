@@ -1,18 +1,18 @@
-// Flags as a table: parsing (`--flag value`, `--flag=value`, FRONTDESK_FLAG or ETCD_FLAG), and --help, from the same rows (help.ts).
-// A mistake is a UsageError whose message is one clear line.
+// Parses `--flag value`, `--flag=value` and FRONTDESK_* or ETCD_* environment variables against a
+// table of flag definitions. Invalid input causes a UsageError with a one-line message.
 import { didYouMean } from './suggest.js';
 
 export interface Flag<T> {
-  /** What stands for the value in --help; '' for a switch. */
+  /** The placeholder for the value in --help. It is empty for a flag that takes no value. */
   readonly value: string;
-  /** `n`: -n means the same. */
+  /** The shorthand, such as `n` for `-n`. */
   readonly letter?: string;
-  /** As it would be written on the command line; undefined = unset. */
+  /** The default in command-line syntax, or undefined if the flag is unset by default. */
   readonly fallback: string | undefined;
   readonly help: string;
-  /** Given again it adds a value, as if there were a comma between them; else the last one counts. */
+  /** If true, repeated values are joined with commas. Otherwise the last value wins. */
   readonly isRepeated?: boolean;
-  /** Throws an Error that says what is wrong with the text. */
+  /** @throws Error that describes why the value is invalid. */
   readonly parse: (text: string) => T;
 }
 
@@ -22,7 +22,7 @@ export type FlagValues<Table extends FlagTable> = {
 };
 
 export class UsageError extends Error {
-  /** The name that nobody knows, when that is the mistake. */
+  /** The unrecognized name, if that is the cause of the error. */
   readonly unknown: string | undefined;
 
   constructor(message: string, unknown?: string) {
@@ -34,7 +34,7 @@ export class UsageError extends Error {
 
 export interface Parsed<Table extends FlagTable> {
   readonly flags: FlagValues<Table>;
-  /** What is not a flag, in order. */
+  /** The positional arguments, in order. */
   readonly words: readonly string[];
 }
 
@@ -53,7 +53,10 @@ export function parseArguments<Table extends FlagTable>(
   return { flags: valuesOf(table, texts), words };
 }
 
-/** Each text read by its row; what has none is unset. Throws UsageError. */
+/**
+ * Parses each raw value with its flag's parser. Flags without a value are undefined.
+ * @throws UsageError if a value is invalid.
+ */
 export function valuesOf<Table extends FlagTable>(
   table: Table,
   texts: ReadonlyMap<string, string>,
@@ -63,7 +66,7 @@ export function valuesOf<Table extends FlagTable>(
     const text = texts.get(name);
     values[name] = text === undefined ? undefined : parseValue(name, flag, text);
   }
-  // as: each value came out of its own row's parse.
+  // Safe because each value was returned by its own flag's parser.
   return values as FlagValues<Table>;
 }
 
@@ -105,10 +108,10 @@ function readWords(
   return words;
 }
 
-/** What a flag of `BOOL` may be followed by; alone it is true. */
+/** The values that may follow a `BOOL` flag. Without one, the flag is true. */
 const isTruth = /^(?:[01tf]|true|false)$/i;
 
-/** `--name`, `--name=text`, `-n`, `-n=text`, `-ntext`. */
+/** Splits `--name`, `--name=value`, `-n`, `-n=value` or `-nvalue`. */
 function splitFlag(word: string, table: FlagTable): { name: string; text: string | undefined } {
   if (word.startsWith('--')) {
     const equals = word.indexOf('=');
@@ -131,7 +134,7 @@ function parseValue(name: string, flag: Flag<unknown>, text: string): unknown {
   }
 }
 
-/** The value of a flag that always has one: its row has a fallback. */
+/** Returns the value of a flag that has a default and is therefore always set. */
 export function must<Values extends object, Name extends keyof Values & string>(
   values: Values,
   name: Name,

@@ -1,9 +1,12 @@
-// "Did you mean": the name that a mistyped word is nearest to.
+// Suggests the closest known name for a mistyped one.
 
-/** Longer words are no slip of a name, and would cost their length squared. */
+/** Longer input is not a typo, and the edit distance takes quadratic time. */
 const lengthMax = 64;
 
-/** Undefined when none is near: a third of the word's letters may be wrong, and at most three. */
+/**
+ * Returns the closest name within an edit distance of a third of the input's length, and at most
+ * three. Returns undefined if there is none.
+ */
 export function closestTo(word: string, names: readonly string[]): string | undefined {
   if (word.length > lengthMax) return undefined;
   const nearest = Math.min(3, Math.floor(word.length / 3));
@@ -12,13 +15,13 @@ export function closestTo(word: string, names: readonly string[]): string | unde
   return best !== undefined && best.distance <= nearest ? best.name : undefined;
 }
 
-/** `; did you mean --secure-port?`, or nothing. */
+/** Returns a message suffix such as `; did you mean --secure-port?`, or an empty string. */
 export function didYouMean(word: string, names: readonly string[], mark = ''): string {
   const found = closestTo(word, names);
   return found === undefined ? '' : `; did you mean ${mark}${found}?`;
 }
 
-/** Letters to add, drop, change or swap with their neighbour (optimal string alignment). */
+/** Counts insertions, deletions, substitutions and adjacent swaps (optimal string alignment). */
 function slips(from: string, to: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, index) => index);

@@ -1,27 +1,27 @@
-// Parsers of URL flags, as strict as etcd's: scheme, host and port, nothing else. What is returned is written
-// canonically and in order, so that the same members give the same ids whatever order they were named in.
+// Parses URL flags as strictly as etcd: only a scheme, host and port are allowed. Results are
+// canonical and sorted, so that member IDs do not depend on the order of the URLs.
 import { isIP } from 'node:net';
 import { list } from './value-parsers.js';
 
 export interface NamedPeer {
   readonly name: string;
-  /** Sorted. */
+  /** The member's peer URLs, sorted. */
   readonly peerUrls: readonly string[];
 }
 
-/** `http://host:port,…`, `unix://path`; throws on anything that is not. An empty text is an empty list. */
+/** Parses a possibly empty list of `http://host:port` or `unix://path` URLs. */
 export function urls(value: string): readonly string[] {
   return [...new Set(list(value).map(urlOf))].sort();
 }
 
-/** As urls, at least one. */
+/** Like `urls`, but requires at least one URL. */
 export function someUrls(value: string): readonly string[] {
   const found = urls(value);
   if (found.length === 0) throw new Error('expected a URL such as http://127.0.0.1:2379');
   return found;
 }
 
-/** As urls: to be listened on, so the host must be an IP address or localhost. */
+/** Like `urls`, but for listening, so each host must be an IP address or localhost. */
 export function bindUrls(value: string): readonly string[] {
   const found = urls(value);
   for (const url of found) {
@@ -39,7 +39,7 @@ export function someBindUrls(value: string): readonly string[] {
   return bindUrls(value);
 }
 
-/** `name=url,name=url,…`; a name may come again with another URL of the same member. */
+/** Parses `name=url,name=url,…`. A member with several URLs repeats its name. */
 export function initialCluster(value: string): readonly NamedPeer[] {
   const peers = new Map<string, string[]>();
   for (const item of list(value)) {
@@ -55,7 +55,7 @@ export function initialCluster(value: string): readonly NamedPeer[] {
   return [...peers].map(([name, found]) => ({ name, peerUrls: [...found].sort() }));
 }
 
-/** Host without brackets, and port, of a URL that urls() has returned. */
+/** Splits a URL returned by `urls`. An IPv6 host loses its brackets. */
 export function hostAndPort(url: string): { readonly host: string; readonly port: number } {
   const [, bracketed, plain, port] = /^\w+:\/\/(?:\[(.*)\]|([^[\]]*)):(\d+)$/.exec(url) ?? [];
   return { host: bracketed ?? plain ?? '', port: Number(port) };
@@ -63,10 +63,13 @@ export function hostAndPort(url: string): { readonly host: string; readonly port
 
 export const isSecure = (url: string): boolean => /^(https|unixs):/.test(url);
 
-/** etcd's `unix://path`, in TLS `unixs://path`; relative to the working directory, or with a third slash absolute. */
+/**
+ * Matches etcd's `unix://path` and, for TLS, `unixs://path`. The path is relative to the working
+ * directory unless it starts with a third slash.
+ */
 export const isSocketFile = (url: string): boolean => /^unixs?:/.test(url);
 
-/** Not through URL, which drops a port that is the scheme's own. */
+/** Avoids the URL class, which drops the scheme's default port. */
 function urlOf(text: string): string {
   const match = /^([a-z]+):\/\/([^/?#]*)(.*)$/.exec(text);
   const [, scheme = '', address = '', rest = ''] = match ?? [];

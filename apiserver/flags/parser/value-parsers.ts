@@ -1,4 +1,4 @@
-// Parsers of flag values: each turns text into a value or throws an Error that says what is wrong.
+// Parsers for flag values. Each one throws an Error that describes why its input is invalid.
 import { isIP } from 'node:net';
 import { goDuration } from '../../apimachinery/duration.js';
 import { pluginOrder } from '../admission-plugin-order.js';
@@ -8,7 +8,7 @@ export function nonEmpty(value: string): string {
   return value;
 }
 
-/** strconv.ParseBool */
+/** Accepts the same spellings as Go's strconv.ParseBool. */
 export function boolean(value: string): boolean {
   if (['1', 't', 'T', 'true', 'TRUE', 'True'].includes(value)) return true;
   if (['0', 'f', 'F', 'false', 'FALSE', 'False'].includes(value)) return false;
@@ -40,7 +40,7 @@ export const list = (value: string): readonly string[] =>
     .map((item) => item.trim())
     .filter((item) => item !== '');
 
-/** As in kube-apiserver, with their scheme. */
+/** As in kube-apiserver, each URL must have a scheme. */
 export function etcdServers(value: string): readonly string[] {
   const urls = list(value);
   const wrong = urls.find((url) => !/^(https?|unixs?):\/\/./.test(url) || !URL.canParse(url));
@@ -50,7 +50,7 @@ export function etcdServers(value: string): readonly string[] {
   return urls;
 }
 
-/** With a slash in front and none behind. */
+/** Normalizes the prefix to have a leading slash and no trailing slash. */
 export function keyPrefix(value: string): string {
   const prefix = `/${value.split('/').filter(Boolean).join('/')}`;
   if (prefix === '/') throw new Error('must not be empty');
@@ -62,10 +62,10 @@ export function ipAddress(value: string): string {
   return value;
 }
 
-/** As upstream: the first is the kubernetes Service's, and a few more are needed for anything else to work. */
+/** As upstream: the `kubernetes` Service takes the first address, and other Services need more. */
 const addressBitsMin = 3;
 
-/** One range, or an IPv4 and an IPv6 one. */
+/** Parses one CIDR, or an IPv4 and an IPv6 CIDR. */
 export function ipRanges(value: string): readonly string[] {
   const ranges = list(value);
   for (const range of ranges) {
@@ -86,7 +86,7 @@ export function ipRanges(value: string): readonly string[] {
   return ranges;
 }
 
-/** `30000-32767` (inclusive) or `30000+100`. */
+/** Parses `30000-32767` (inclusive) or `30000+100`. */
 export function portRange(value: string): readonly [number, number] {
   const match = /^(\d+)([-+])(\d+)$/.exec(value);
   if (match === null) throw new Error('expected a range such as 30000-32767');
@@ -109,11 +109,11 @@ export const durationIn =
 
 const knownPlugins = new Set(pluginOrder);
 
-/** Names that kube-apiserver knows, whether or not this server has the plugin. */
+/** Accepts every plugin name that kube-apiserver knows, even if it is not implemented here. */
 export function admissionPlugins(value: string): readonly string[] {
   const names = list(value);
   const unknown = names.find((name) => !knownPlugins.has(name));
-  if (unknown !== undefined) throw new Error(`there is no plugin ${JSON.stringify(unknown)}`);
+  if (unknown !== undefined) throw new Error(`unknown admission plugin ${JSON.stringify(unknown)}`);
   return names;
 }
 
@@ -132,15 +132,15 @@ export function authorizationModes(value: string): readonly AuthorizationMode[] 
   const chosen = asked.flatMap((name) => authorizationTypes.filter((type) => type === name));
   if (chosen.length < asked.length || asked.length === 0)
     throw new Error(`expected a list of ${authorizationTypes.join(', ')}`);
-  if (new Set(chosen).size < chosen.length) throw new Error('a mode is named twice');
+  if (new Set(chosen).size < chosen.length) throw new Error('a mode is specified more than once');
   return chosen;
 }
 
-/** Names of headers, or what they begin with: letters count alike. */
+/** Parses header names or prefixes, which are case-insensitive. */
 export const headers = (value: string): readonly string[] =>
   list(value).map((name) => name.toLowerCase());
 
-/** As kube-apiserver: a URL, or a name without a colon. */
+/** As in kube-apiserver, an issuer is a URL or a name without a colon. */
 export function issuers(value: string): readonly string[] {
   const names = list(value);
   const wrong = names.find((name) => name.includes(':') && !URL.canParse(name));
@@ -154,7 +154,7 @@ export function httpsUrl(value: string): string {
   return value;
 }
 
-/** `claim=value`, comma separated. */
+/** Parses comma-separated `claim=value` pairs. */
 export function claimValues(value: string): readonly string[] {
   const pairs = list(value);
   if (!pairs.every((pair) => pair.indexOf('=') > 0))
@@ -162,7 +162,7 @@ export function claimValues(value: string): readonly string[] {
   return pairs;
 }
 
-/** Those of RFC 7518 whose key is public. */
+/** Accepts the asymmetric algorithms of RFC 7518. */
 export function signingAlgorithms(value: string): readonly string[] {
   const names = list(value);
   const wrong = names.find((name) => !/^[REP]S(?:256|384|512)$/.test(name));
@@ -171,7 +171,7 @@ export function signingAlgorithms(value: string): readonly string[] {
   return names;
 }
 
-/** `namespace/name=https://host:port`, comma separated. */
+/** Parses comma-separated `namespace/name=https://host:port` pairs. */
 export function serviceUrls(value: string): readonly string[] {
   const items = list(value);
   for (const item of items) {
@@ -182,7 +182,7 @@ export function serviceUrls(value: string): readonly string[] {
   return items;
 }
 
-/** A switch that may say how far it goes; `false` is as if it were not there. */
+/** Parses --console, which takes an optional mode. `false` disables the console. */
 export function consoleMode(text: string): 'view' | 'control' | undefined {
   if (text === 'false') return undefined;
   if (text === 'true' || text === 'view') return 'view';
