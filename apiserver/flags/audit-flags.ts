@@ -6,37 +6,37 @@ export const auditFlags = {
   'audit-log-path': {
     value: 'FILE',
     fallback: undefined,
-    help: 'append what happened to each request as JSON lines of audit.k8s.io/v1; - is stdout',
+    help: 'File to append audit events to, as audit.k8s.io/v1 JSON lines. Use - for stdout.',
     parse: nonEmpty,
   },
   'audit-log-maxsize': {
     value: 'MEGABYTES',
     fallback: '100',
-    help: 'size at which the audit log gets its time in its name and a new one is begun; 0: any',
+    help: 'Size in megabytes at which the audit log is rotated. 0 disables rotation.',
     parse: integerIn(0, 1_000_000),
   },
   'audit-log-maxbackup': {
     value: 'COUNT',
     fallback: '100',
-    help: 'old audit logs to keep; 0: any number',
+    help: 'Maximum number of rotated audit logs to retain. 0 means no limit.',
     parse: integerIn(0, 1_000_000),
   },
   'audit-log-maxage': {
     value: 'DAYS',
     fallback: '366',
-    help: 'how long to keep old audit logs; 0: for ever',
+    help: 'Maximum number of days to retain rotated audit logs. 0 means no limit.',
     parse: integerIn(0, 1_000_000),
   },
   'audit-log-compress': {
     value: 'BOOL',
     fallback: 'false',
-    help: 'pack old audit logs with gzip',
+    help: 'Compress rotated audit logs with gzip.',
     parse: boolean,
   },
   'audit-policy-file': {
     value: 'FILE',
     fallback: undefined,
-    help: 'Policy of audit.k8s.io/v1: how much of which requests; unset: all but tokens and the contents of Secrets and ConfigMaps',
+    help: 'Audit Policy file (audit.k8s.io/v1). Default: log everything except tokens and the contents of Secrets and ConfigMaps.',
     parse: nonEmpty,
   },
 } as const satisfies FlagTable;

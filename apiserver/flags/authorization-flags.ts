@@ -15,43 +15,43 @@ export const authorizationFlags = {
     value: 'LIST',
     isRepeated: true,
     fallback: undefined,
-    help: 'who says what users may do, comma separated: RBAC (roles and bindings), Node (kubelets read what their Pods need), Webhook, ABAC (a file of policies), AlwaysAllow (every authenticated user may do everything), AlwaysDeny; one that allows is enough; unset: RBAC',
+    help: 'Ordered, comma-separated list of authorizers: RBAC, Node, Webhook, ABAC, AlwaysAllow or AlwaysDeny. One authorizer is enough to allow a request. AlwaysAllow gives every authenticated user full access. Default: RBAC.',
     parse: authorizationModes,
   },
   'authorization-config': {
     value: 'FILE',
     fallback: undefined,
-    help: 'AuthorizationConfiguration of apiserver.config.k8s.io/v1, in place of --authorization-mode: several webhooks, and when each is asked; read again when it changes',
+    help: 'AuthorizationConfiguration file (apiserver.config.k8s.io/v1). Replaces --authorization-mode and supports multiple webhooks with match conditions. Reloaded when it changes.',
     parse: nonEmpty,
   },
   'authorization-policy-file': {
     value: 'FILE',
     fallback: undefined,
-    help: 'policies of ABAC, one a line',
+    help: 'ABAC policy file, with one JSON policy per line.',
     parse: nonEmpty,
   },
   'authorization-webhook-config-file': {
     value: 'FILE',
     fallback: undefined,
-    help: 'kubeconfig whose cluster is the program that Webhook asks',
+    help: 'Kubeconfig of the SubjectAccessReview webhook that the Webhook authorizer calls.',
     parse: nonEmpty,
   },
   'authorization-webhook-version': {
     value: 'NAME',
     fallback: 'v1beta1',
-    help: 'of the SubjectAccessReview that it is sent: v1 or v1beta1',
+    help: 'API version of the SubjectAccessReviews sent to the authorization webhook: v1 or v1beta1.',
     parse: oneOf('v1', 'v1beta1'),
   },
   'authorization-webhook-cache-authorized-ttl': {
     value: 'DURATION',
     fallback: '5m0s',
-    help: 'how long its yes is remembered',
+    help: 'How long to cache "allowed" responses from the authorization webhook.',
     parse: durationIn(0, dayMs),
   },
   'authorization-webhook-cache-unauthorized-ttl': {
     value: 'DURATION',
     fallback: '30s',
-    help: 'how long its no is remembered',
+    help: 'How long to cache "denied" responses from the authorization webhook.',
     parse: durationIn(0, dayMs),
   },
 } as const satisfies FlagTable;
@@ -88,7 +88,7 @@ export function authorizationConfig(
     throw new UsageError('--authorization-mode=ABAC needs --authorization-policy-file');
   if (modes.includes('Webhook') !== (webhookFile !== undefined))
     throw new UsageError(
-      '--authorization-mode=Webhook and --authorization-webhook-config-file need each other',
+      '--authorization-mode=Webhook and --authorization-webhook-config-file must be specified together',
     );
   return {
     ...{ modes, configFile, policyFile },

@@ -17,7 +17,7 @@ type CamelCase<Name extends string> = Name extends `${infer Head}-${infer Tail}`
 /** Excludes process flags and flags that are accepted only for kube-apiserver compatibility. */
 type IsOption<Name extends keyof Flags> = Name extends keyof typeof processFlags
   ? never
-  : Flags[Name]['help'] extends `accepted and not used${string}`
+  : Flags[Name]['help'] extends `Accepted and not used${string}`
     ? never
     : Name;
 
@@ -62,7 +62,7 @@ const noFlags = ['crds', 'objects', 'log', 'clock', 'random', 'signal'];
 export const optionRows: ReadonlyMap<string, OptionRow> = new Map(
   Object.entries<Flag<unknown>>(flags)
     .filter(([name]) => !Object.hasOwn(processFlags, name))
-    .filter(([, { help }]) => !help.startsWith('accepted and not used'))
+    .filter(([, { help }]) => !help.startsWith('Accepted and not used'))
     .map(([flag, row]) => {
       const fallback = Object.hasOwn(ownFallbacks, flag) ? ownFallbacks[flag] : row.fallback;
       return [optionOf(flag), { ...row, flag, fallback }];

@@ -6,37 +6,37 @@ export const processFlags = {
   'ready-format': {
     value: 'FORMAT',
     fallback: 'text',
-    help: 'what stdout says once the server answers: text for people, json for programs: url, kubeconfig and pid in one line',
+    help: 'Format of the readiness message on stdout: text, or json for one line with url, kubeconfig and pid.',
     parse: oneOf('text', 'json'),
   },
   console: {
     value: '',
     fallback: undefined,
-    help: 'serve a page that shows what happens inside, on this machine only; --console=control: it may also hold writes and break things',
+    help: "Serve the web console, which shows the server's internals, on localhost only. --console=control also allows pausing writes and injecting faults.",
     parse: consoleMode,
   },
   'console-port': {
     value: 'PORT',
     fallback: '0',
-    help: 'port of that page; 0 takes any free one',
+    help: 'Port of the web console. 0 selects a free port.',
     parse: integerIn(0, 65535),
   },
   'tracing-config-file': {
     value: 'FILE',
     fallback: undefined,
-    help: 'send requests as spans to an OpenTelemetry collector; the file is a TracingConfiguration',
+    help: 'TracingConfiguration file for exporting request spans to an OpenTelemetry collector.',
     parse: nonEmpty,
   },
   'exit-with-parent': {
     value: '',
     fallback: 'false',
-    help: 'stop when the process that started this one has gone; shells, npm and npx in between do not hide it',
+    help: 'Stop when the process that started the server exits, even if it was started through a shell, npm or npx.',
     parse: boolean,
   },
   'exit-with-stdin': {
     value: '',
     fallback: 'false',
-    help: 'stop when standard input ends: a pipe that the starting program holds until it has gone',
+    help: 'Stop when stdin closes, for example when the process that holds the pipe exits.',
     parse: boolean,
   },
 } as const satisfies FlagTable;

@@ -51,14 +51,14 @@ export const apiSwitches = {
     value: 'LIST',
     fallback: undefined,
     isRepeated: true,
-    help: `API versions to serve that are off by default: ${migrationVersion}=true is the only one, and needs its feature gate`,
+    help: `API versions to enable that are disabled by default. Only ${migrationVersion}=true is supported, and it requires the ${migrationGate} feature gate.`,
     parse: versions,
   },
   'feature-gates': {
     value: 'LIST',
     fallback: undefined,
     isRepeated: true,
-    help: `features to switch: ${migrationGate}=true and ConstrainedImpersonation=false; others may be given as they are, and those of other components`,
+    help: `Feature gates as NAME=BOOL pairs. ${migrationGate}=true and ConstrainedImpersonation=false take effect. Other gates are accepted if they have their default value or do not affect the API.`,
     parse: featureGates,
   },
 } as const satisfies FlagTable;

@@ -8,8 +8,8 @@ const widthMin = 60;
 /** Tables with at most this many flags are printed without headings. */
 const flatMax = 12;
 
-const isIdle = ({ help }: Flag<unknown>): boolean => help.startsWith('accepted and not ');
-const isRefused = ({ help }: Flag<unknown>): boolean => help.startsWith('not implemented');
+const isIdle = ({ help }: Flag<unknown>): boolean => /^accepted and not /i.test(help);
+const isRefused = ({ help }: Flag<unknown>): boolean => /^not implemented/i.test(help);
 const isWithoutUse = (flag: Flag<unknown>): boolean => isIdle(flag) || isRefused(flag);
 
 export function describeFlags(table: FlagTable, width: number): string {
