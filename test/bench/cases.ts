@@ -1,4 +1,5 @@
-// The figures of `npm run bench`. Each case starts from the state the one before left, so their order matters.
+// The benchmark cases of `npm run bench`. Each case starts from the state that the previous one
+// left, so their order matters.
 import { podOf, type Loader, type LoadResult } from './loader.js';
 import type { BenchServer } from './server.js';
 
@@ -20,7 +21,7 @@ const microseconds = (seconds: number): string => `${Math.round(seconds * 1e6)} 
 
 const mb = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
-/** Median of several bursts of creates, each of new objects. */
+/** Measures create throughput as the median of several bursts. */
 export async function creates(server: BenchServer, mode: string, bursts = 5): Promise<Figure> {
   let made = 0;
   const burst = (count: number): Promise<LoadResult> => {
@@ -30,7 +31,7 @@ export async function creates(server: BenchServer, mode: string, bursts = 5): Pr
       server.loader.send('POST', pods, podOf(`${mode}-${from + i}`)),
     );
   };
-  await burst(1000); // warms the code on both sides
+  await burst(1000); // Warm up the client and the server.
   const results: LoadResult[] = [];
   for (let i = 0; i < bursts; i++) results.push(await burst(2000));
   const middle = median(results.map((result) => result.perSecond));
@@ -42,7 +43,9 @@ export async function creates(server: BenchServer, mode: string, bursts = 5): Pr
   };
 }
 
-/** What node:https alone can do here: requests with a 2 KB Pod, echoed. Judge the other figures by it. */
+/**
+ * Measures a bare node:https server that echoes a 2 KB Pod, as a baseline for the other results.
+ */
 export async function yardstick(loader: Loader): Promise<Figure> {
   const body = podOf('yardstick');
   const results: LoadResult[] = [];
@@ -62,7 +65,7 @@ export async function gets(server: BenchServer): Promise<Figure[]> {
   const perRun = 10_000;
   const one = (at: number): ReturnType<BenchServer['loader']['send']> =>
     server.loader.send('GET', `${pods}/in-memory-${at % 5000}`);
-  await server.loader.run(64, perRun, one); // warms the code on both sides
+  await server.loader.run(64, perRun, one); // Warm up the client and the server.
   const cpu = server.cpuSeconds();
   const results: LoadResult[] = [];
   for (let i = 0; i < 5; i++) {
@@ -77,10 +80,12 @@ export async function gets(server: BenchServer): Promise<Figure[]> {
   ];
 }
 
-/** CPU time the server spends on one list and on one table of the same objects, and the time the loader waits for it. */
+/**
+ * Measures the server CPU time of a list in JSON, Table and protobuf form, and its client latency.
+ */
 export async function lists(server: BenchServer): Promise<Figure[]> {
   const { body } = await server.loader.send('GET', pods);
-  // as: the shape of a PodList
+  // Safe because the response is a PodList.
   const { items } = JSON.parse(body.toString()) as { items: unknown[] };
   const waits: number[] = [];
   const protobuf = 'application/vnd.kubernetes.protobuf';
@@ -121,7 +126,7 @@ export async function lists(server: BenchServer): Promise<Figure[]> {
   ];
 }
 
-/** One writer, `watchers` watch streams: events that arrive per second, counted as lines. */
+/** Measures events delivered per second with one writer and `watchers` watch streams. */
 export async function fanOut(
   server: BenchServer,
   over: 'connections' | 'one connection' = 'connections',
@@ -132,9 +137,10 @@ export async function fanOut(
   let delivered = 0;
   let reached: () => void = () => undefined;
   let goal = Infinity;
-  // From where the list ends: nothing but the writes below is to arrive.
+  // Watch from the list's resourceVersion, so that only the writes below are delivered.
   const { body } = await server.loader.send('GET', configmaps);
-  const { metadata } = JSON.parse(body.toString()) as { metadata: { resourceVersion: string } }; // as: a list's shape
+  // Safe because the response is a list.
+  const { metadata } = JSON.parse(body.toString()) as { metadata: { resourceVersion: string } };
   const stops = await Promise.all(
     Array.from({ length: watchers }, () =>
       server.loader[isShared ? 'share' : 'stream'](
@@ -175,7 +181,7 @@ export async function fanOut(
   };
 }
 
-/** How the time of a create grows with what is stored: median of bursts at 1,000 and at `top` objects. */
+/** Compares the median create latency at 1,000 stored objects with that at `top` objects. */
 export async function growth(server: BenchServer, top: number): Promise<Figure> {
   let made = 0;
   const fill = (count: number): Promise<LoadResult> => {

@@ -1,4 +1,4 @@
-// The yardstick's server: node:https with the same kind of certificates, sending every body back. Nothing else.
+// The baseline server: plain node:https with the API server's certificates, echoing each body.
 import fs from 'node:fs';
 import https from 'node:https';
 

@@ -1,4 +1,4 @@
-// The load: HTTPS requests over kept-alive connections, with the admin's client certificate.
+// The load generator: sends HTTPS requests over keep-alive connections with the admin certificate.
 import { once } from 'node:events';
 import fs from 'node:fs';
 import http2 from 'node:http2';
@@ -29,7 +29,7 @@ export class Loader {
   #shared: http2.ClientHttp2Session | undefined;
 
   constructor(url: string, kubeconfigPath: string) {
-    // as: a file the server under test has just written
+    // Safe because the server under test has just written this file.
     const config = load(fs.readFileSync(kubeconfigPath, 'utf8')) as KubeconfigFile;
     const cluster = config.clusters[0]?.cluster;
     const user = config.users[0]?.user;
@@ -45,7 +45,7 @@ export class Loader {
     });
   }
 
-  /** Throws on a status of 400 or more. */
+  /** Rejects if the status is 400 or higher. */
   send(
     method: string,
     path: string,
@@ -87,14 +87,14 @@ export class Loader {
     });
   }
 
-  /** Keeps the response open; `onBytes` gets what arrives. Resolves when the headers are there. */
+  /** Streams the response body to `onBytes`. Resolves when the headers arrive. */
   stream(path: string, onBytes: (bytes: Buffer) => void): Promise<() => void> {
     return new Promise((resolve, reject) => {
       const request = https.get(
         { host: this.#url.hostname, port: this.#url.port, agent: this.#agent, path },
         (response) => {
           response.on('data', onBytes);
-          response.on('error', () => undefined); // cut off by us
+          response.on('error', () => undefined); // Expected when the caller destroys the request.
           resolve(() => request.destroy());
         },
       );
@@ -102,7 +102,7 @@ export class Loader {
     });
   }
 
-  /** As stream(), all over one connection of HTTP/2. */
+  /** Like stream(), but all streams share one HTTP/2 connection. */
   async share(path: string, onBytes: (bytes: Buffer) => void): Promise<() => void> {
     const { ca, cert, key } = this.#agent.options;
     this.#shared ??= http2.connect(this.#url, {
@@ -118,7 +118,7 @@ export class Loader {
     };
   }
 
-  /** `count` requests over `connections` connections. */
+  /** Runs `count` requests over `connections` connections. */
   async run(
     connections: number,
     count: number,
@@ -149,7 +149,7 @@ export class Loader {
   }
 }
 
-/** A Pod of about 2 KB, as a Deployment's controller makes them. */
+/** Returns a Pod of about 2 KB, similar to one that belongs to a Deployment. */
 export function podOf(name: string): string {
   return JSON.stringify({
     apiVersion: 'v1',

@@ -1,5 +1,6 @@
-// npm run bench: the figures of the README's promises, measured from outside the process. This process is the
-// loader; the server is a child. Not a test: nothing here fails because a machine is slow.
+// `npm run bench` measures the README's performance targets from outside the server. This process
+// generates the load and the server runs as a child. This is not a test: a slow machine does not
+// make it fail.
 import os from 'node:os';
 import { creates, fanOut, gets, growth, lists, median, yardstick, type Figure } from './cases.js';
 import { celRules, definitionMemory, onePolicy, oneWebhook } from './rules.js';
@@ -12,8 +13,8 @@ const note = ({ name, value, target }: Figure, load = ''): void => {
 };
 
 /**
- * Runs a case and notes its figures with the share of a core that each side used meanwhile: at a loader of about
- * 100% the figure is the loader's limit, not the server's.
+ * Runs a case and prints its results with the CPU usage of the server and the load generator. If
+ * the load generator is near 100%, the result shows its limit rather than the server's.
  */
 async function noteCase(server: BenchServer, run: () => Promise<Figure | Figure[]>): Promise<void> {
   const from = performance.now();
@@ -38,7 +39,7 @@ async function startTimes(mode: 'in-memory' | 'durable', target: string): Promis
   const times: number[] = [];
   const sizes: number[] = [];
   try {
-    // The first start makes certificates and bootstrap objects; it is reported apart.
+    // The first start generates certificates and bootstrap objects, so it is reported separately.
     for (let i = 0; i < 8; i++) {
       const server = await startBenchServer(folder, mode);
       times.push(server.readyMs);

@@ -1,4 +1,5 @@
-// What it costs to ask for rights: creates of a user with one role among 2,000 bindings, and of the same user where all are allowed.
+// Measures RBAC overhead: creates by a user with one of 2,000 RoleBindings, compared with the same
+// creates under AlwaysAllow.
 import type { Figure } from './cases.js';
 import { compared, post, type Create } from './rules.js';
 import { benchFolder, startBenchServer, type BenchServer } from './server.js';

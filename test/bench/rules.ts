@@ -1,4 +1,5 @@
-// What rules cost: creates with and without them take turns on one server, so that both meet the same machine.
+// Measures the cost of CEL rules, webhooks and admission policies. Creates with and without them
+// alternate on one server, so that both run under the same conditions.
 import { startWebhook } from '../support/webhook-server.js';
 import { median, type Figure } from './cases.js';
 import type { BenchServer } from './server.js';
@@ -13,7 +14,7 @@ const widgetSpec = {
   ports: Array.from({ length: 5 }, (_, i) => ({ name: `port-${i}`, port: 8000 + i })),
 };
 
-/** Ten rules as operators write them: about one field, two fields, a list, and what was there before. */
+/** Ten typical operator rules, covering single fields, pairs of fields and lists. */
 const specRules = [
   'self.replicas >= 0',
   'self.replicas <= 100',
@@ -66,12 +67,12 @@ export async function post(server: BenchServer, path: string, object: object): P
   await server.loader.send('POST', path, JSON.stringify(object));
 }
 
-/** Resolves when objects of this definition are served. */
+/** Resolves once the CRD's resource is served. */
 async function served(server: BenchServer, plural: string): Promise<void> {
   for (;;) {
     const found = await server.loader
       .send('GET', `/apis/${group}/v1/namespaces/default/${plural}`)
-      .catch(() => undefined); // 404 until the definition is established
+      .catch(() => undefined); // 404 until the CRD is established.
     if (found) return;
   }
 }
@@ -84,9 +85,9 @@ interface Costs {
 }
 
 /**
- * The server's CPU time of one create, without and with a rule: bursts that take turns, each of the two as often before the other as
- * after it, since whoever comes later meets a larger store.
- * @param ruledServer where the rule holds for a whole server
+ * Compares the server CPU time of one create without and with a rule. Bursts run in ABBA order,
+ * because later bursts see a larger store.
+ * @param ruledServer The server that has the rule, if the rule applies to a whole server.
  */
 export async function compared(
   server: BenchServer,
@@ -113,7 +114,7 @@ export async function compared(
   };
   const without = (): Promise<number> => burst(server, plain);
   const withRule = (): Promise<number> => burst(ruledServer, ruled);
-  await without(); // warms the code on both sides
+  await without(); // Warm up the client and the server.
   await withRule();
   const costs: Costs[] = [];
   for (let i = 0; i < rounds; i++) {
@@ -134,7 +135,7 @@ export async function compared(
   };
 }
 
-/** Ten CEL rules on a custom resource. */
+/** Measures ten CEL rules on a custom resource. */
 export async function celRules(server: BenchServer): Promise<Figure> {
   await post(server, definitions, definitionOf('plains', 'Plain', widgetSchema));
   const ruledSchema = { ...widgetSchema, 'x-kubernetes-validations': specRules };
@@ -173,7 +174,7 @@ const configMapRules = [
   { apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations: ['CREATE'] },
 ];
 
-/** A validating webhook that allows all, in this process. */
+/** Measures an in-process validating webhook that allows every request. */
 export async function oneWebhook(server: BenchServer): Promise<Figure> {
   const hook = await startWebhook(() => ({ allowed: true }));
   try {
@@ -203,7 +204,7 @@ export async function oneWebhook(server: BenchServer): Promise<Figure> {
   }
 }
 
-/** A ValidatingAdmissionPolicy with one expression. */
+/** Measures a ValidatingAdmissionPolicy with one expression. */
 export async function onePolicy(server: BenchServer): Promise<Figure> {
   await post(server, `${admission}/validatingadmissionpolicies`, {
     apiVersion: 'admissionregistration.k8s.io/v1',
@@ -232,7 +233,7 @@ export async function onePolicy(server: BenchServer): Promise<Figure> {
   );
 }
 
-/** Memory of definitions as large as those of real operators, each with one object. */
+/** Measures the memory used by CRDs as large as those of real operators, each with one object. */
 export async function definitionMemory(server: BenchServer, count = 100): Promise<Figure> {
   const description = 'What this field is for, in about as many words as a real definition has. ';
   const field = (i: number): object => ({

@@ -1,4 +1,4 @@
-// The server under test: the built program as its own process, on a free port, with a data folder of its own.
+// Runs the built server as a child process, on a free port and with its own data directory.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -12,10 +12,10 @@ const program = fileURLToPath(new URL('../../bundle/frontdesk/main.js', import.m
 
 export interface BenchServer {
   readonly loader: Loader;
-  /** From spawn to the first answered request. */
+  /** Time from spawn to the first response. */
   readonly readyMs: number;
   rssBytes(): number;
-  /** CPU seconds the process has used so far. */
+  /** Returns the CPU seconds that the process has used so far. */
   cpuSeconds(): number;
   stop(): Promise<void>;
 }
@@ -44,7 +44,7 @@ export async function startBenchServer(
   const flags = [
     `--data-dir=${join(folder.path, 'data')}`,
     `--kubeconfig=${kubeconfig}`,
-    // For who asks for it; all other requests stay on HTTP/1.1.
+    // Only clients that negotiate HTTP/2 use it; all other requests stay on HTTP/1.1.
     '--disable-http2-serving=false',
     '--http2-max-streams-per-connection=1000',
     ...more,
@@ -64,7 +64,7 @@ export async function startBenchServer(
     loader,
     readyMs,
     rssBytes: () => Number(/VmRSS:\s+(\d+) kB/.exec(proc('status'))?.[1] ?? 0) * 1024,
-    // Of each thread in nanoseconds: the process's own sum counts in hundredths of a second.
+    // Sums per-thread nanoseconds, because the process total has a resolution of only 10 ms.
     cpuSeconds: () => {
       const threads = fs.readdirSync(`/proc/${String(child.pid)}/task`);
       const spent = threads.map((id) => Number(proc(`task/${id}/schedstat`).split(' ')[0]));
@@ -90,7 +90,9 @@ async function readyUrl(child: ChildProcess): Promise<string> {
   throw new Error('the server ended before it was ready');
 }
 
-/** A bare node:https server that echoes, with the certificates a durable server has left in `folder`. */
+/**
+ * Starts a bare node:https echo server with the certificates that a durable server left in `dir`.
+ */
 export async function startEcho(
   folder: BenchFolder,
 ): Promise<{ readonly loader: Loader; stop(): void }> {

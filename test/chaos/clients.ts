@@ -1,5 +1,5 @@
-// Who uses the cluster while it suffers: clients that write and read a few keys through any member, and one watcher a
-// member that must see every revision once, in order, however often its stream is cut.
+// The workload of a chaos run: clients that read and write a few keys through any member, and one
+// watcher per member that must see every revision exactly once and in order, across reconnects.
 import { prefixEnd, type KeyValueStore, type RangeResult } from '../../store/index.js';
 import type { Random } from '../simulation/random.js';
 import type { Answer, History, Request } from './history.js';
@@ -11,12 +11,12 @@ export const prefix = 'chaos/';
 const keyCount = 24;
 
 export interface Progress {
-  /** performance.now() of the last write that was acknowledged. */
+  /** The performance.now() time of the last acknowledged write. */
   lastWriteMs: number;
   onWrite: () => void;
 }
 
-/** Asks until told to stop; the next request goes out when the last was answered or given up. */
+/** Sends requests one at a time until `stopped` aborts. */
 export async function runClient(
   name: string,
   parts: {
@@ -52,7 +52,7 @@ async function nextRequest(
   if (dice < 7) return { type: 'get' };
   if (dice < 8) return { type: 'delete' };
   try {
-    // What it may be by now: the swap's own answer says whether it was.
+    // This read may be stale. The compare-and-swap response shows whether it was.
     const seen = await store.range({ key: encode(key), linearizable: false });
     return { type: 'swap', expected: valueOf(seen), value };
   } catch {
@@ -96,9 +96,11 @@ async function ask(store: KeyValueStore, name: string, request: Request): Promis
 
 const valueOf = ({ kvs }: RangeResult): string => (kvs[0] ? decode(kvs[0].value) : '');
 
-/** All events of one member's watch from the first revision on; breaks in the rules are collected, not thrown. */
+/**
+ * Records every event of one member from the first revision. Violations are collected, not thrown.
+ */
 export class Watcher {
-  /** revision -> its events as one text. */
+  /** The formatted events of each revision. */
   readonly seen = new Map<number, string>();
   readonly faults: string[] = [];
   resumes = 0;
@@ -126,7 +128,7 @@ export class Watcher {
           if (events.length > 0) this.#take(revision, events.map(eventText).join('\n'));
         }
       } catch {
-        // The member went away: go on behind the last whole revision.
+        // The member disconnected. Resume after the last complete revision.
         this.resumes++;
         await new Promise((resolve) => setTimeout(resolve, 50));
       }

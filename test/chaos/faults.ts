@@ -1,4 +1,5 @@
-// What happens to the members: each fault is begun, lasts a while and is ended; then the cluster must serve again.
+// The faults of a chaos run. Each is injected, held for a while and ended, after which the cluster
+// must serve requests again.
 import type { Members } from './members.js';
 import type { Random } from '../simulation/random.js';
 

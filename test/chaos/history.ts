@@ -1,8 +1,8 @@
-// What clients asked and were told, and whether one register a key explains it: unique values make every write
-// recognisable, and the revisions that etcd tells must agree with the order.
+// Records client requests and responses, and checks that each key behaves as a linearizable
+// register. Unique values identify every write, and the reported revisions must match the order.
 import { checkLinearizability, type Operation } from '../simulation/checkers/linearizability.js';
 
-/** '' = no such key. */
+/** An empty string stands for a missing key. */
 export type Request =
   | { readonly type: 'put'; readonly value: string }
   | { readonly type: 'get' }
@@ -10,7 +10,7 @@ export type Request =
   | { readonly type: 'swap'; readonly expected: string; readonly value: string };
 
 export type Answer = {
-  /** The store's revision of the write; of a get, the key's own (0 = none). */
+  /** The revision of a write, or for a get the key's mod revision (0 if the key is missing). */
   readonly revision: number;
   readonly value: string;
   readonly succeeded: boolean;
@@ -18,7 +18,7 @@ export type Answer = {
 
 interface Register {
   readonly value: string;
-  /** 0 = unknown: an unanswered write. */
+  /** 0 if unknown, because the write got no response. */
   readonly revision: number;
 }
 
@@ -34,7 +34,9 @@ export class History {
   #answered = 0;
   #unknown = 0;
 
-  /** Runs `ask` as one operation. An error leaves it open: it may have happened, or happen later. */
+  /**
+   * Records `send` as one operation. After an error it may have taken effect, or may do so later.
+   */
   async record(key: string, request: Request, ask: () => Promise<Answer>): Promise<boolean> {
     const calledAt = this.#clock++;
     let answer: Answer | undefined;
@@ -44,7 +46,7 @@ export class History {
     } catch {
       this.#unknown++;
     }
-    // A get without an answer says nothing.
+    // A get without a response constrains nothing.
     if (answer === undefined && request.type === 'get') return false;
     const operations = this.#byKey.get(key) ?? [];
     this.#byKey.set(key, operations);
@@ -66,7 +68,7 @@ export class History {
     );
   }
 
-  /** One line a key whose history no order explains. */
+  /** Returns one line for each key whose history is not linearizable. */
   violations(): string[] {
     const found: string[] = [];
     for (const [key, operations] of this.#byKey) {
@@ -84,7 +86,7 @@ const register = {
   isEqual: (a: Register, b: Register): boolean => a.value === b.value && a.revision === b.revision,
   step(state: Register, request: Request, answer: Answer | undefined): Register | undefined {
     const revision = answer?.revision ?? 0;
-    // A later write never has a lower revision than what it replaces.
+    // A write must have a higher revision than the value that it replaces.
     const isOlder = revision !== 0 && revision <= state.revision;
     switch (request.type) {
       case 'put':

@@ -1,6 +1,6 @@
-// npm run chaos [-- --seconds=N --members=N --seed=N]: real processes, killed, paused and cut off from each other while
-// clients write, read and watch. Ends with 1 when a write was lost, a history cannot be explained, a watch had a gap, a
-// member died by itself or the cluster did not come back.
+// `npm run chaos [-- --seconds=N --members=N --seed=N]` kills, pauses and partitions real processes
+// while clients write, read and watch. Exits with 1 on a lost write, a non-linearizable history, a
+// gap in a watch, an unexpected member exit or a cluster that does not recover.
 import { parseArgs } from 'node:util';
 import { connectEtcd } from '../../store/index.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
@@ -12,7 +12,7 @@ import { Members } from './members.js';
 import { verdictOf } from './verdict.js';
 
 const clientCount = 6;
-/** Long after any election: a cluster with a majority that takes no write by then has failed. */
+/** Much longer than any election. A cluster with a quorum must accept a write within this time. */
 const recoveryMaxMs = 30_000;
 const statusMaxMs = 1_000;
 
@@ -89,7 +89,7 @@ async function suffer(count: number): Promise<void> {
   const began = performance.now();
   await fault.begin();
   const broken = performance.now();
-  // With a majority left writes go on by themselves, before the fault ends.
+  // If a quorum remains, writes resume before the fault ends.
   await pause(random.between(1500, 5000));
   const during = progress.lastWriteMs > broken ? 'writes went on' : 'no writes';
   const ended = performance.now();
@@ -117,7 +117,7 @@ function untilWrite(): Promise<void> {
   });
 }
 
-/** Who says of itself that it leads; 0 when nobody does. */
+/** Returns the index of the member that reports itself as leader, or 0 if none does. */
 async function leaderOf(endpoints: readonly string[]): Promise<number> {
   const leads = await Promise.all(
     endpoints.map(async (endpoint) => {
@@ -127,7 +127,7 @@ async function leaderOf(endpoints: readonly string[]): Promise<number> {
         const answer = await Promise.race([status, pause(statusMaxMs)]);
         return answer !== undefined && answer.leader === answer.header?.member_id;
       } catch {
-        return false; // it is down
+        return false; // The member is down.
       } finally {
         loader.close();
       }
@@ -136,7 +136,7 @@ async function leaderOf(endpoints: readonly string[]): Promise<number> {
   return Math.max(0, leads.indexOf(true));
 }
 
-/** Everything heals: every member serves the last revision, and every watch gets there. */
+/** Heals all faults and waits until every member and every watch reaches the last revision. */
 async function finish(): Promise<void> {
   members.links.heal();
   for (let member = 0; member < members.size; member++) {

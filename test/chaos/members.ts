@@ -1,4 +1,4 @@
-// Three (or five) `frontdesk etcd` processes that know each other through PeerLinks only.
+// Runs a cluster of `frontdesk etcd` processes whose peer traffic all passes through PeerLinks.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import { PeerLinks } from './peer-links.js';
 import { freePorts } from '../support/free-ports.js';
 
 const logBytesKept = 20_000;
-/** Half a second apart. */
+/** Attempts are 500 ms apart. */
 const changeTries = 60;
 
 export class Members {
@@ -21,9 +21,9 @@ export class Members {
   readonly #peerPorts: readonly number[];
   readonly #running: (ChildProcess | undefined)[];
   readonly #logs: string[];
-  /** Members that have come in the place of a founder. */
+  /** Members that replaced an initial member. */
   readonly #added = new Set<number>();
-  /** Members whose end is wanted. */
+  /** Processes that are expected to exit. */
   readonly #ending = new Set<ChildProcess>();
   readonly #onDeath: (member: number, log: string) => void;
 
@@ -42,7 +42,7 @@ export class Members {
     this.#onDeath = onDeath;
   }
 
-  /** `onDeath`: a member ended that nobody killed. */
+  /** Starts the members. `onDeath` is called when one exits without having been killed. */
   static async start(
     size: number,
     onDeath: (member: number, log: string) => void,
@@ -67,7 +67,7 @@ export class Members {
     return this.#running[member] !== undefined;
   }
 
-  /** The end of what it printed, over all its lives. */
+  /** Returns the tail of the member's log, across restarts. */
   logOf(member: number): string {
     return this.#logs[member] ?? '';
   }
@@ -112,10 +112,10 @@ export class Members {
     await closed;
   }
 
-  /** Its disk is lost. The others take it out and let another in at its place, which is to be launched. */
+  /** Simulates disk loss: removes the member and adds a new one, which the caller must launch. */
   async replace(member: number): Promise<void> {
     await this.kill(member);
-    // One that has only just come has no folder yet.
+    // A member that has just joined may not have a data directory yet.
     await rm(join(this.#folder, `m${member + 1}`), { recursive: true, force: true });
     const others = this.endpoints.filter((_, i) => i !== member);
     const url = this.links.urlOf(member);
@@ -147,7 +147,9 @@ export class Members {
   }
 }
 
-/** The cluster may not be changed for some seconds after an election or a return. */
+/**
+ * Retries a membership change, which is rejected for a few seconds after an election or restart.
+ */
 async function untilDone(
   endpoints: readonly string[],
   change: (loader: EtcdLoader) => Promise<void>,

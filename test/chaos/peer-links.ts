@@ -1,6 +1,6 @@
-// The wires between the members, to be cut one direction at a time: a proxy stands before each member's peer port, and
-// the member that dialled is found by its socket (/proc). A cut link swallows what it is given, as a lost network does;
-// healing ends the connections that were cut, since what they swallowed is gone.
+// Peer connections that can be cut in one direction at a time. A proxy sits in front of each peer
+// port and identifies the dialing member by its socket in /proc. A cut link silently stops
+// delivering data. Healing closes the affected connections, because that data is lost.
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
@@ -29,7 +29,7 @@ export class PeerLinks {
     this.#pidOf = pidOf;
   }
 
-  /** `peerPorts`: where the members listen; `pidOf`: the process of a member, while it runs. */
+  /** Starts a proxy for each of `peerPorts`. `pidOf` returns a member's PID while it is running. */
   static async open(
     peerPorts: readonly number[],
     pidOf: (member: number) => number | undefined,
@@ -49,12 +49,12 @@ export class PeerLinks {
     return links;
   }
 
-  /** What the member advertises to the others. */
+  /** Returns the peer URL that the member advertises. */
   urlOf(member: number): string {
     return `http://127.0.0.1:${this.#ports[member] ?? 0}`;
   }
 
-  /** Nothing gets from connections that `from` opened to `to` any more, nor back on them. */
+  /** Blocks traffic in both directions on the connections that `from` opens to `to`. */
   cut(from: number, to: number): void {
     this.#cut.add(`${from} ${to}`);
     for (const pipe of this.#pipes) if (pipe.from === from && pipe.to === to) swallow(pipe);
@@ -90,7 +90,7 @@ export class PeerLinks {
     if (this.#cut.has(`${from} ${to}`)) swallow(pipe);
   }
 
-  /** -1: the process has gone already. */
+  /** Returns the member that opened the connection, or -1 if its process has exited. */
   #dialler(near: Socket): number {
     const inode = inodeOf(near.remotePort ?? 0, near.localPort ?? 0);
     if (inode === undefined) return -1;
@@ -130,10 +130,10 @@ function holdsSocket(pid: number, inode: string): boolean {
       try {
         return readlinkSync(`${folder}/${fd}`) === `socket:[${inode}]`;
       } catch {
-        return false; // closed since it was listed
+        return false; // The descriptor was closed after it was listed.
       }
     });
   } catch {
-    return false; // the process has ended
+    return false; // The process has exited.
   }
 }

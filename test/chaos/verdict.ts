@@ -1,11 +1,12 @@
-// The judgement over a run of chaos: what was acknowledged is there, histories have an order, watches have no gaps.
+// Checks a chaos run: acknowledged writes survived, histories are linearizable, and watches have no
+// gaps.
 import type { Watcher } from './clients.js';
 import type { History } from './history.js';
 
 const firstRevision = 2;
 const shown = 5;
 
-/** One line a broken promise. */
+/** Returns one line per violation. */
 export function verdictOf(history: History, watchers: readonly Watcher[]): string[] {
   return [
     ...watchers.flatMap(({ faults }) => faults).slice(0, shown),
@@ -15,7 +16,7 @@ export function verdictOf(history: History, watchers: readonly Watcher[]): strin
   ];
 }
 
-/** Every revision is a write below the prefix, so every watch sees every revision, and the same. */
+/** Every revision is a write under the prefix, so all watches must see the same events for each. */
 function gaps(watchers: readonly Watcher[]): string[] {
   const last = Math.max(...watchers.map((watcher) => watcher.last));
   const found: string[] = [];

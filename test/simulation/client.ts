@@ -1,5 +1,6 @@
-// A client: one request at a time, through any member, with a deadline. What it is told goes into the history; what it
-// is not told may have happened or not. Answers that need no search are checked on the spot.
+// A simulated client that sends one request at a time, to any member, with a deadline. Responses
+// are recorded in the history; a request without one may or may not have taken effect. Responses
+// that need no linearizability search are checked immediately.
 import type { RangeResult, TxnResult } from '../../store/kv.js';
 import type { KvAnswer, KvRequest } from './checkers/kv-history.js';
 import type { LeaseSafety } from './checkers/leases.js';
@@ -12,9 +13,12 @@ import { asError, type World } from './world.js';
 
 /** How clients reach members. */
 export interface Access {
-  /** Somebody to ask; undefined while nobody is up. */
+  /** Picks a running member, or returns undefined if there is none. */
   pick(random: Random): bigint | undefined;
-  /** Runs `ask` in the member's process. Rejects also when that process dies; with the code 'not-sent' if it was down. */
+  /**
+   * Runs `operation` in the member's process. Rejects if that process dies, and with the code
+   * 'not-sent' if it was already down.
+   */
   call<T>(member: bigint, ask: (store: ClientStore) => Promise<T>): Promise<T>;
 }
 
@@ -30,11 +34,11 @@ export interface ClientOptions {
   readonly thinkMs: number;
   readonly timeoutMs: number;
   readonly leaseTtlSeconds: number;
-  /** Does little but keep a lease alive. */
+  /** Whether the client mostly just keeps a lease alive. */
   readonly isKeeper: boolean;
 }
 
-/** Errors that are the result of the request, the same on every member. Any other leaves a write open. */
+/** Errors that are deterministic results. Any other error leaves the outcome of a write unknown. */
 const answers: readonly string[] = [
   'compacted',
   'future-revision',
@@ -44,7 +48,7 @@ const answers: readonly string[] = [
 
 export class Client {
   readonly name: string;
-  /** Requests that were answered. */
+  /** Number of requests that got a response. */
   answered = 0;
   readonly #parts: ClientParts;
   readonly #options: ClientOptions;
@@ -99,7 +103,7 @@ export class Client {
     const call = isLinearizable ? history.call(this.name, request) : undefined;
     const outcome = await this.#ask(member, (store) => store.range(query));
     if (outcome.type === 'error') {
-      call?.notSent(); // a read without an answer says nothing
+      call?.notSent(); // A read without a response constrains nothing.
       this.#checkReadError(outcome.error, query.revision ?? 0);
       return;
     }
@@ -120,7 +124,7 @@ export class Client {
     const outcome = await this.#ask(member, (store) => perform(store, wish));
     if (outcome.type === 'error') {
       const code = codeOf(outcome.error);
-      // as: one of the four
+      // Safe because the code is one of definiteErrors.
       if (answers.includes(code)) call.answered({ type: 'error', code: code as 'compacted' });
       if (code === 'not-sent') call.notSent();
       return;

@@ -1,4 +1,4 @@
-// The machines of a run and the ways to them: for clients, for watchers, and for whoever breaks things.
+// The machines of a simulation run, and access to them for clients, watchers and fault injection.
 import type { ConfChange, MemberId, Membership } from '../../store/consensus/raft/message.js';
 import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
 import type { Access } from './client.js';
@@ -13,13 +13,13 @@ import { asError, type World } from './world.js';
 
 export interface ClusterOptions {
   readonly founders: number;
-  /** Clocks run at 1 ± this. */
+  /** Clock rates are drawn from 1 ± this value. */
   readonly driftMax: number;
   readonly syncMs: number;
 }
 
 const clusterId = 0xc1n;
-/** Between a client and a member. */
+/** Typical one-way latency between a client and a member. */
 const clientDelayMs = 0.5;
 
 export class Cluster implements Access, WatchAccess {
@@ -49,7 +49,7 @@ export class Cluster implements Access, WatchAccess {
     return [...this.machines.values()].filter(({ life, isRemoved }) => !life && !isRemoved);
   }
 
-  /** The one of the latest term, if it can be reached. */
+  /** The running leader with the highest term, if any. */
   get leader(): Replica | undefined {
     return this.running
       .flatMap(({ node }) => (node ? [node.replica] : []))
@@ -57,7 +57,7 @@ export class Cluster implements Access, WatchAccess {
       .sort((a, b) => b.term - a.term)[0];
   }
 
-  /** As the leader has it. */
+  /** The membership according to the leader. */
   get membership(): Membership | undefined {
     return this.leader?.membership;
   }
@@ -66,12 +66,12 @@ export class Cluster implements Access, WatchAccess {
     for (const machine of this.down) machine.start();
   }
 
-  /** A machine for a member that is to join; it is not started. */
+  /** Creates a machine for a joining member without starting it. */
   addMachine(): Machine {
     return this.#add(this.#nextId++, 'join');
   }
 
-  /** Undefined: refused, or nobody knows what became of it. */
+  /** Proposes a change. Returns undefined if it was rejected or its outcome is unknown. */
   async change(change: ConfChange): Promise<Membership | undefined> {
     const { leader } = this;
     if (!leader) return undefined;
@@ -162,7 +162,7 @@ export class Cluster implements Access, WatchAccess {
   }
 }
 
-/** Knows no cluster yet: nobody would be sent there. */
+/** Reports whether the member has not joined a cluster yet, so that no client would use it. */
 function isIdle({ replica }: SimulatedNode): boolean {
   return replica.membership.voters.length === 0;
 }

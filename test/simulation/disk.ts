@@ -1,19 +1,19 @@
-// A disk for the write-ahead log that fails as disks do. What is written is in the page cache: a process that dies
-// leaves it there, a power cut keeps any part of it, sector by sector. Changes of the folder that were not synced
-// survive up to some point. Every operation can be the one at which the power goes, the disk is full or a sync fails.
+// A simulated disk for the WAL. Writes go to the page cache, which survives a process crash; a
+// power loss keeps an arbitrary subset of the dirty sectors and a prefix of the unsynced directory
+// changes. A power loss, a full disk or an fsync failure can be injected at any operation.
 import type { LogDisk, LogFile } from '../../store/consensus/wal/disk.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
 
 const sectorBytes = 512;
-/** Room is taken page by page: of a write without room for all of it, whole pages are there, or nothing. */
+/** Space is allocated by page, so a write that runs out of space stores whole pages or nothing. */
 const pageBytes = 4096;
 const segmentBytes = 16 << 10;
 
 class Inode {
-  /** What a reader sees. */
+  /** The contents that reads return. */
   cached: Buffer;
-  /** What a power cut leaves, but for the sectors in `dirty`, of which either may be there. */
+  /** The contents after a power loss, except that each `dirty` sector may have either version. */
   durable: Buffer;
   readonly dirty = new Set<number>();
 
@@ -38,7 +38,7 @@ class Inode {
     }
   }
 
-  /** What was written there is in the cache only, for good. */
+  /** Marks the sectors clean without writing them, so their data never becomes durable. */
   forget(sectors: Iterable<number>): void {
     for (const sector of sectors) this.dirty.delete(sector);
   }
@@ -64,29 +64,31 @@ export type DiskFault = 'power' | 'full' | 'sync-error';
 export interface DiskOptions {
   readonly random: Random;
   readonly syncMs: number;
-  /** The power went (the process is to be killed; the disk has lost what it loses already). */
+  /** Called after a power loss has discarded data. The callback must kill the process. */
   readonly onPowerCut: () => void;
 }
 
 export class SimulatedDisk {
   readonly #options: DiskOptions;
   #folder: Folder = new Map();
-  /** The folder after each change since the last sync of it; the first is what is durable. */
+  /**
+   * The directory after each change since its last sync. The first element is the durable state.
+   */
   #folders: Folder[] = [this.#folder];
   #planned: { readonly fault: DiskFault; operationsLeft: number } | undefined;
-  /** Times a sync takes as usual; a slow disk has more. */
+  /** Multiplier for fsync latency. */
   slowness = 1;
 
   constructor(options: DiskOptions) {
     this.#options = options;
   }
 
-  /** `fault` strikes at one of the next operations it can strike at. */
+  /** Schedules `fault` for one of the next `withinOperations` operations that it applies to. */
   plan(fault: DiskFault, withinOperations: number): void {
     this.#planned = { fault, operationsLeft: this.#options.random.integer(withinOperations) };
   }
 
-  /** Nothing planned strikes any more. */
+  /** Cancels the scheduled fault and restores normal latency. */
   heal(): void {
     this.#planned = undefined;
     this.slowness = 1;
@@ -94,7 +96,7 @@ export class SimulatedDisk {
 
   losePower(): void {
     const { random } = this.#options;
-    // Often all or nothing of it was on its way; else each sector by itself.
+    // Often all or none of the dirty sectors survive. Otherwise each is decided separately.
     const share = random.pick([0, 1, 0.5, 0.9]) ?? 0;
     this.#folder = this.#folders[random.integer(this.#folders.length)] ?? this.#folder;
     this.#folders = [this.#folder];
@@ -102,7 +104,7 @@ export class SimulatedDisk {
     for (const inode of this.#folder.values()) inode.durable.copy(inode.cached);
   }
 
-  /** The disk as one process sees it: of no use once that is dead. */
+  /** Returns one process's view of the disk, which becomes unusable when the process dies. */
   mount(process: Process): LogDisk {
     const check = (): void => {
       if (!process.isAlive) throw new Error('this process is dead');
@@ -113,7 +115,7 @@ export class SimulatedDisk {
       create: (name, sizeBytes) => {
         check();
         this.#strike('full');
-        // Smaller than asked for, so that the log often goes on in another file.
+        // Smaller than requested, so that the WAL rolls over to a new segment often.
         const inode = new Inode(Math.min(sizeBytes, segmentBytes));
         this.#change((folder) => folder.set(name, inode));
         this.#strike('power');
@@ -164,7 +166,7 @@ export class SimulatedDisk {
       get sizeBytes() {
         return inode.cached.length;
       },
-      // A copy: what was read must not change when the file does.
+      // Returns a copy, so that later writes do not change data that was already read.
       read: (offset, length) => Buffer.from(inode.cached.subarray(offset, offset + length)),
       write: (offset, bytes) => {
         check();
@@ -197,7 +199,7 @@ export class SimulatedDisk {
     return new Promise((resolve, reject) => {
       process.later(random.delayMs(syncMs * this.slowness), () => {
         if (this.#isDue('sync-error')) {
-          // As kernels do: the pages count as clean from now on, and are not written by a later sync.
+          // As in real kernels, the pages are now marked clean and a later fsync skips them.
           inode.forget(sectors);
           reject(diskError('EIO', 'i/o error'));
           return;
@@ -205,7 +207,7 @@ export class SimulatedDisk {
         try {
           this.#strike('power');
         } catch {
-          return; // nobody is left to be told
+          return; // The process is dead, so the promise never settles.
         }
         inode.settle(sectors);
         resolve();

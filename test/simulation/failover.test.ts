@@ -1,4 +1,4 @@
-// What becomes of a write that was under way when its leader was lost.
+// Tests leader election, and writes that are in flight when the leader is lost.
 import { describe, expect, it } from '@jest/globals';
 import type { TxnResult } from '../../store/kv.js';
 import { Cluster } from './cluster.js';
@@ -6,13 +6,13 @@ import { World } from './world.js';
 
 const put = { type: 'put', key: Buffer.from('a'), value: Buffer.from('1') } as const;
 const txn = { compare: [], success: [put], failure: [] };
-/** Of the members, see node.ts. */
+/** The members' election timeout, as set in node.ts. */
 const electionMs = 300;
-/** Of the writes; an election takes 600 ms at most. */
+/** The write deadline. An election takes at most 600 ms. */
 const deadlineMs = 5_600;
 
-describe('a cluster that starts', () => {
-  it('has a leader before an election timeout has passed, once a majority is reached', async () => {
+describe('cluster startup', () => {
+  it('elects a leader within one election timeout once a quorum is reachable', async () => {
     const world = new World(1);
     const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
     cluster.startAll();
@@ -22,8 +22,8 @@ describe('a cluster that starts', () => {
   });
 });
 
-describe('a leader whose disk is slow', () => {
-  it('keeps its place while syncs take longer than an election timeout', async () => {
+describe('a leader with a slow disk', () => {
+  it('stays leader while fsyncs take longer than the election timeout', async () => {
     const world = new World(1);
     const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
     cluster.startAll();
@@ -47,7 +47,7 @@ describe('a leader whose disk is slow', () => {
 
 describe('a write whose leader is lost', () => {
   it.each(['through a follower', 'through the leader itself'] as const)(
-    '%s is made by the next one, once, long before its deadline',
+    '%s is applied exactly once by the next leader, well before its deadline',
     async (way) => {
       const world = new World(1);
       const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
@@ -57,7 +57,7 @@ describe('a write whose leader is lost', () => {
       await world.run(world.nowMs + 500);
       const lost = cluster.leader!.identity.memberId;
       const follower = founders.find((id) => id !== lost)!;
-      // It takes the write into its log, and nobody hears of it.
+      // The leader appends the write to its log but cannot replicate it.
       for (const id of founders) if (id !== lost) network.cut(lost, id);
       const askedMs = world.nowMs;
       let answer: TxnResult | undefined;
@@ -66,7 +66,7 @@ describe('a write whose leader is lost', () => {
         .then((result) => {
           answer = result;
         });
-      // The others elect another before the lost one can hear of it.
+      // The others elect a new leader before the partition heals.
       await world.run(
         askedMs + deadlineMs / 2,
         () => cluster.leader !== undefined && cluster.leader.identity.memberId !== lost,

@@ -1,5 +1,5 @@
-// Breaks things at random times, and mends them. Each run draws which kinds of faults it has, and how often: a few kinds
-// at a time find more than all of them always.
+// Injects and heals faults at random times. Each run draws a subset of fault kinds and a frequency,
+// because a few kinds at a time find more bugs than all kinds at once.
 import type { MemberId } from '../../store/consensus/raft/message.js';
 import type { Cluster } from './cluster.js';
 import type { Machine } from './machine.js';
@@ -94,7 +94,7 @@ const kinds = {
   remove: (faults) => {
     faults.remove();
   },
-  /** At each election, see elected(). */
+  /** Injected at each election by elected(). */
   'cut off new leaders': () => undefined,
   'two changes at once': (faults) => {
     faults.remove();
@@ -104,7 +104,8 @@ const kinds = {
 } as const satisfies Record<string, Fault>;
 
 export type FaultKind = keyof typeof kinds;
-export const faultKinds = Object.keys(kinds) as FaultKind[]; // as: Object.keys forgets the key type
+// Safe because these are the keys of `kinds`.
+export const faultKinds = Object.keys(kinds) as FaultKind[];
 
 export interface FaultOptions {
   readonly kinds: readonly FaultKind[];
@@ -126,7 +127,7 @@ export class Faults {
     this.#later();
   }
 
-  /** Everything works from now on: links, disks, processes. */
+  /** Stops injecting faults and heals all links, disks and processes. */
   heal(): void {
     this.#isOver = true;
     this.cluster.network.heal();
@@ -138,7 +139,7 @@ export class Faults {
     this.#keepRunning();
   }
 
-  /** Whatever was about to go down comes back. */
+  /** Keeps restarting machines, because some may still be about to go down. */
   #keepRunning(): void {
     this.cluster.startAll();
     this.#world.schedule(200, () => {
@@ -146,7 +147,7 @@ export class Faults {
     });
   }
 
-  /** The leaders of Raft's figure 8 are cut off right after their election, before or after they have reached somebody. */
+  /** Partitions a new leader before or just after it has replicated, as in Raft's figure 8. */
   elected(id: MemberId): void {
     const { kinds, everyMs } = this.#options;
     if (this.#isOver || !kinds.includes('cut off new leaders') || this.random.chance(0.4)) return;
@@ -194,7 +195,7 @@ export class Faults {
     });
   }
 
-  /** Into two halves, or one member off from the others. */
+  /** Splits the cluster roughly in half, or isolates about one member. */
   partition(): void {
     const { network, running } = this.cluster;
     const share = this.random.pick([0.5, 0.2]) ?? 0.5;
@@ -256,12 +257,12 @@ export class Faults {
     if (kind === undefined) return;
     this.#world.trace(`fault: ${kind}`);
     kinds[kind](this);
-    // Whatever went down by itself comes back.
+    // Restart the machines that went down on their own.
     for (const machine of this.cluster.down) this.restartLater(machine);
     if (this.random.chance(0.2)) this.#shake();
   }
 
-  /** Another weather on the network. */
+  /** Draws new loss, duplication, split and latency settings for the network. */
   #shake(): void {
     const lossRate = this.random.pick([0, 0, 0.02, 0.15]) ?? 0;
     const doubleRate = this.random.pick([0, 0, 0.05, 0.3]) ?? 0;

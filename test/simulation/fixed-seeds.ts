@@ -1,15 +1,15 @@
-// Short runs with fixed seeds, for the test files that share them out over the cores.
+// Short simulation runs with fixed seeds, split across test files so that they run in parallel.
 import { expect } from '@jest/globals';
 import { runSimulation, shortRun } from './run.js';
 
 export const runsPerTest = 10;
 
-/** The first seed of each test, from `first` on. */
+/** Returns the first seed of each test, starting at `first`. */
 export function firstSeeds(first: number, tests: number): readonly number[] {
   return Array.from({ length: tests }, (_, i) => first + i * runsPerTest);
 }
 
-/** Throws with the command that shows the failure again. */
+/** Runs one test's seeds. On failure, the error includes the command that reproduces it. */
 export async function runFixedSeeds(first: number): Promise<void> {
   let answered = 0;
   for (let seed = first; seed < first + runsPerTest; seed++) {
@@ -23,6 +23,6 @@ export async function runFixedSeeds(first: number): Promise<void> {
     expect({ seed, search: result.searchOutcome }).toEqual({ seed, search: 'linearizable' });
     answered += result.answered;
   }
-  // It was a cluster that worked, not one that was always down.
+  // Guard against passing only because the cluster was always down.
   expect(answered).toBeGreaterThan(runsPerTest * 20);
 }

@@ -1,4 +1,4 @@
-// Records what clients asked, what they were told and when. Moments are counted, not timed: no two are the same.
+// Records client requests and responses with unique logical timestamps.
 import type { KvAnswer, KvOperation, KvRequest } from './checkers/kv-history.js';
 import type { ModelRequest } from './checkers/kv-model.js';
 import { requestTag, type Logged, type Reference } from './checkers/reference.js';
@@ -13,7 +13,7 @@ interface Recorded {
 
 export interface OpenCall {
   readonly answered: (answer: KvAnswer) => void;
-  /** It never reached a member, so it cannot have happened. */
+  /** Discards a request that never reached a member and so cannot have taken effect. */
   readonly notSent: () => void;
 }
 
@@ -47,9 +47,10 @@ export class History {
   }
 
   /**
-   * For the search. Requests nobody heard of again are looked up in the committed log: those that are not in there never
-   * happened; the others did, at their place, at any time after their call. Without it the search would have to try them
-   * everywhere. Of compactions only answers count: they tell the revision.
+   * Returns the operations for the linearizability search. Requests without a response are looked
+   * up in the committed log: absent ones never took effect, and the others did so in log order, at
+   * any time after their call. Otherwise the search would have to try them at every position. Only
+   * successful compactions are included, because their responses report the revision.
    */
   operations(reference: Reference): readonly KvOperation[] {
     const operations: KvOperation[] = [];
@@ -72,10 +73,10 @@ export class History {
     }
     for (const { client, request, calledAt } of this.#recorded) {
       if (request.type !== 'lease-grant' || revoked.has(request.id)) continue;
-      // Ended by nobody who heard of it: by the store, or by a request without an answer.
+      // No client saw a revocation: the lease expired, or the revoke request got no response.
       const logged = reference.endOf(request.id);
       const end = { type: 'lease-revoke', id: request.id } as const;
-      // Just after the grant; moments are whole numbers.
+      // Just after the grant. All other timestamps are integers.
       if (logged) found.push({ client, request: end, calledAt: calledAt + 0.5, logged });
     }
     return [...operations, ...inLogOrder(found)];

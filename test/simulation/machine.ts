@@ -1,5 +1,5 @@
-// A machine of the cluster: its disk and tables, which outlive every process on it, and the process, if one runs. The
-// member in it is the production code, built on simulated parts.
+// A simulated machine: a disk and a backend that survive restarts, and at most one process. The
+// process runs the production member code on simulated dependencies.
 import type { MemberId } from '../../store/consensus/raft/message.js';
 import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
 import { SimulatedDisk } from './disk.js';
@@ -13,9 +13,9 @@ import { asError, type World } from './world.js';
 export interface Life {
   readonly process: Process;
   readonly died: AbortController;
-  /** Told when the process dies. */
+  /** Callbacks to run when the process dies. */
   readonly onDeath: Set<() => void>;
-  /** Undefined until it has started. */
+  /** Undefined until the member has started. */
   node: SimulatedNode | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface MachineOptions {
   readonly syncMs: number;
 }
 
-/** What injected disk faults look like from inside. */
+/** The error codes of injected disk faults. */
 const diskErrors: readonly string[] = ['EIO', 'ENOSPC'];
 
 export class Machine {
@@ -34,7 +34,7 @@ export class Machine {
   readonly disk: SimulatedDisk;
   readonly home: SimulatedTablesHome;
   life: Life | undefined;
-  /** Another member (or its own log) has told it that it is out. */
+  /** Whether the member has learned, from a peer or its own log, that it was removed. */
   isRemoved = false;
   readonly #world: World;
   readonly #network: Network;
@@ -80,7 +80,7 @@ export class Machine {
     });
   }
 
-  /** SIGKILL: what was written is in the page cache. */
+  /** Simulates SIGKILL. Written data stays in the page cache. */
   kill(): void {
     this.#end('is killed');
   }
@@ -90,7 +90,7 @@ export class Machine {
     this.disk.losePower();
   }
 
-  /** SIGTERM. */
+  /** Simulates SIGTERM. */
   async stop(): Promise<void> {
     const { life } = this;
     if (!life?.node || life.process.isPaused) return;
@@ -128,13 +128,14 @@ export class Machine {
     this.#end('is out of the cluster');
   }
 
-  /** The program gave up. Right after a disk fault it must; at any other time that is a bug. */
+  /** Handles a fatal error, which is expected after a disk fault and is a bug at any other time. */
   #failed(life: Life, error: unknown): void {
     if (!life.process.isAlive) return;
     const code = diskErrorOf(error);
     this.#end(`gives up: ${asError(error).message}`);
     if (code === '') this.#world.fail(error);
-    // Nobody knows what a disk holds that failed to sync, not even the kernel: the machine is started anew.
+    // After a failed fsync even the kernel does not know the disk's contents, so reboot the
+    // machine.
     else if (code === 'EIO') this.disk.losePower();
   }
 

@@ -1,4 +1,4 @@
-// The members of a simulated cluster as rows and changes of them; nobody uses their URLs.
+// Builds member records and membership changes for a simulated cluster. The URLs are never dialed.
 import { encodeMember, memberRow } from '../../store/state/members.js';
 import type { MemberInfo } from '../../store/member-api.js';
 import type { ConfChange, MemberId } from '../../store/consensus/raft/message.js';

@@ -1,5 +1,5 @@
-// Runs every broken variant until a checker catches it: node dist/test/simulation/mutants-main.js [--runs=N] [--only=text]
-// Ends with exit code 1 when one survives.
+// Runs each mutant until a checker catches it, and exits with 1 if any survives.
+// Usage: node dist/test/simulation/mutants-main.js [--runs=N] [--only=text]
 import { parseArgs } from 'node:util';
 import { mutants } from './mutants.js';
 import type { Mutant } from './mutants/patch.js';

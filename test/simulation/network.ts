@@ -1,6 +1,7 @@
-// The network between members. Raft messages are lost, doubled, late and out of order; links are cut, one way or both.
-// Forwarded batches, questions and snapshots either get through or fail, and whoever sent them cannot always tell.
-// What travels is copied, so that no member can touch what another one holds.
+// The simulated peer network. Raft messages can be lost, duplicated, delayed and reordered, and
+// links can be cut in one or both directions. Forwarded batches, peer requests and snapshots either
+// arrive or fail, and the sender cannot always tell which. Payloads are copied so that members
+// share no memory.
 import type { MemberId, Message } from '../../store/consensus/raft/message.js';
 import type {
   ForwardOutcome,
@@ -19,32 +20,32 @@ import { asError, type World } from './world.js';
 interface Endpoint {
   readonly process: Process;
   readonly handlers: TransportHandlers;
-  /** Members that are out, as its member knows. */
+  /** The members that this member knows to be removed. */
   removed: readonly MemberId[];
 }
 
 export interface NetworkFaults {
   readonly lossRate: number;
   readonly doubleRate: number;
-  /** Of appends with several entries, those that come as two messages. */
+  /** The fraction of multi-entry appends that are split into two messages. */
   readonly splitRate: number;
   readonly usualMs: number;
 }
 
 const calm: NetworkFaults = { lossRate: 0, doubleRate: 0, splitRate: 0, usualMs: 1 };
-/** Sooner or later a broken connection is noticed. */
+/** Bounds how long a broken connection goes unnoticed. */
 const snapshotTimeoutMs = 3_000;
 const firstDialMs = 20;
 const dialEveryMs = 500;
 
 export class Network {
-  /** Sees every Raft message as it is sent: the checkers' window. */
+  /** Lets the checkers observe every Raft message as it is sent. */
   onSend: (message: Message) => void = () => undefined;
   faults = calm;
   readonly #world: World;
   readonly #random: Random;
   readonly #endpoints = new Map<MemberId, Endpoint>();
-  /** 'from>to' */
+  /** The cut links, each as 'from>to'. */
   readonly #cut = new Set<string>();
   readonly #slow = new Map<string, number>();
   readonly #activeSince = new Map<string, number>();
@@ -63,7 +64,7 @@ export class Network {
     this.#slow.set(linkName(from, to), times);
   }
 
-  /** Links only. */
+  /** Restores cut links, leaving other faults in place. */
   mend(): void {
     this.#cut.clear();
   }
@@ -127,7 +128,7 @@ export class Network {
       return;
     }
     for (let i = 0; i < copies; i++) {
-      // A leader with a smaller limit would have sent two.
+      // A leader with a smaller message size limit would have sent two messages.
       const parts = this.#random.chance(splitRate) ? halvesOf(message) : [message];
       for (const part of parts) {
         const copy = copyOf(part);
@@ -148,7 +149,7 @@ export class Network {
     this.#noteActive(from, to);
     target.process.later(0, () => {
       this.#world.trace(messageText(message));
-      // As real transports do: an error of the receiver ends its stream, and nobody hears of it.
+      // As in the real transport, a receiver error closes the stream and is not propagated.
       try {
         target.handlers.messages([message]);
       } catch {
@@ -157,7 +158,9 @@ export class Network {
     });
   }
 
-  /** Sometimes the sender's side of a connection notices. */
+  /**
+   * Drops a message. With probability `noticed`, the sender learns that the peer is unreachable.
+   */
   #lose(from: MemberId, to: MemberId, noticed: number): void {
     this.#activeSince.delete(linkName(from, to));
     if (!this.#random.chance(noticed)) return;
@@ -173,7 +176,7 @@ export class Network {
     if (clock && !this.#activeSince.has(link)) this.#activeSince.set(link, clock.monotonic());
   }
 
-  /** A member keeps dialling the others; one that knows it to be out says so. */
+  /** Dials the peers periodically. A peer that knows this member was removed reports that. */
   #dial(id: MemberId, peers: () => readonly Peer[], afterMs = dialEveryMs): void {
     const endpoint = this.#endpoints.get(id);
     endpoint?.process.later(afterMs, () => {
@@ -188,7 +191,7 @@ export class Network {
     });
   }
 
-  /** A request and its answer, each of which may get lost: the caller then hears of an error after a while. */
+  /** Simulates an RPC. If the request or the response is lost, the caller times out. */
   #call<T>(
     from: MemberId,
     to: MemberId,
@@ -261,7 +264,7 @@ export class Network {
     );
   }
 
-  /** A stream breaks when the link does. */
+  /** Streams chunks over a link, failing if the link is cut. */
   async *#carry(
     chunks: AsyncIterable<Uint8Array>,
     from: MemberId,

@@ -1,5 +1,5 @@
-// One life of a member: the production replica (log, tables, state machine, Raft, leases) on parts of the simulation, and
-// the way of a client's request through it.
+// One incarnation of a member: the production replica (WAL, backend, state machine, Raft and
+// leases) on simulated dependencies, with a client API on top.
 import { StoreError } from '../../store/errors.js';
 import type { KeyValue, KeyValueStore } from '../../store/kv.js';
 import type { Command, CommandResult } from '../../store/state/command.js';
@@ -26,7 +26,7 @@ export interface SimulatedNode {
 
 const leaseCheckpointMs = 700;
 
-/** Many elections a minute and a log that is cut often, so that short runs see much. */
+/** Short timeouts and frequent log compaction, so that short runs cover many code paths. */
 const options: ReplicaOptions = {
   heartbeatMs: 50,
   electionMs: 300,
@@ -35,7 +35,7 @@ const options: ReplicaOptions = {
   machine: {
     quotaBytes: 0,
     leaseCheckpointMs,
-    // Ranges of two keys and more take several turns.
+    // Makes every range of two or more keys yield at least once.
     sliceBudget: 1,
     flush: { intervalMs: 40, opsMax: 30, partOpsMax: 8 },
     recent: { revisionsMax: 15, bytesMax: 1 << 20 },
@@ -52,7 +52,7 @@ const options: ReplicaOptions = {
 
 const askTimeoutMs = 2_000;
 
-/** Rejects when what is on the disk cannot be. */
+/** Rejects if the data on disk is inconsistent. */
 export async function openNode(parts: ReplicaParts, start: ReplicaStart): Promise<SimulatedNode> {
   const replica = await openReplica(parts, options, start);
   const leases = new LeaseKeeper(replica, parts.clock, options.electionMs, leaseCheckpointMs);
@@ -106,7 +106,8 @@ async function write<T extends CommandResult['type']>(
 ): Promise<Extract<CommandResult, { readonly type: T }>> {
   const result = await replica.propose(command);
   if (result.type !== type) throw new Error(`expected ${type}, got ${result.type}`);
-  return result as Extract<CommandResult, { readonly type: T }>; // as: just checked
+  // Safe because the type was just checked.
+  return result as Extract<CommandResult, { readonly type: T }>;
 }
 
 async function answerPeer(leases: LeaseKeeper, request: PeerRequest): Promise<PeerReply> {
@@ -115,7 +116,7 @@ async function answerPeer(leases: LeaseKeeper, request: PeerRequest): Promise<Pe
   return { type: 'lease', ...lease, keys: [] };
 }
 
-/** How far `member` is behind this leader, in entries; Infinity when that is not known. */
+/** Returns how many entries `member` is behind this leader, or Infinity if unknown. */
 export function lagOf(replica: Replica, member: MemberId): number {
   const progress = replica.progress().find((each) => each.member === member);
   return progress ? replica.commitIndex - progress.match : Infinity;

@@ -1,11 +1,11 @@
-// One life of a member's process, and its clock. Everything that reaches the program from outside (timers, messages,
-// finished disk work) comes through `later`: a stopped process (SIGSTOP, a long garbage collection) gets it all when it
-// goes on, a dead one never.
+// A simulated process and its clock. Every external event (timer, message, disk completion) arrives
+// through `later`. A paused process (SIGSTOP, a long GC pause) receives its events when it resumes,
+// and a dead one never does.
 import type { Clock } from '../../runtime/clock.js';
 import type { World } from './world.js';
 
 export interface ClockFault {
-  /** Virtual seconds to seconds of this clock: 1.01 runs 1% fast. */
+  /** Clock speed relative to virtual time: 1.01 runs 1% fast. */
   readonly rate: number;
   readonly wallOffsetMs: number;
 }
@@ -25,7 +25,7 @@ export class Process {
     const bootedMs = world.nowMs;
     this.clock = {
       now: () => Math.floor(epochMs + wallOffsetMs + world.nowMs * rate),
-      // Counts from the start of the process, and goes on while it is stopped.
+      // Counts from process start and keeps running while the process is paused.
       monotonic: () => (world.nowMs - bootedMs) * rate,
       after: (delayMs, task) => this.later(Math.max(1, delayMs) / rate, task),
     };
@@ -60,7 +60,7 @@ export class Process {
   resume(): void {
     if (!this.#isPaused) return;
     this.#isPaused = false;
-    // Each in a turn of its own, in the order it came.
+    // Run each task as a separate event, in arrival order.
     const held = this.#held;
     this.#held = [];
     for (const run of held) this.#world.schedule(0, run);

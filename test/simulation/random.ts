@@ -1,4 +1,4 @@
-// Chance, drawn from a seed: the same seed, the same run.
+// A seeded random source. The same seed reproduces the same run.
 import { seededRandom } from '../store/consensus/raft/simulation.js';
 
 const delayMsMax = 1_500;
@@ -15,7 +15,7 @@ export class Random {
     return this.next() < probability;
   }
 
-  /** From [0, end). */
+  /** Returns an integer in [0, end). */
   integer(end: number): number {
     return Math.floor(this.next() * end);
   }
@@ -28,13 +28,13 @@ export class Random {
     return from[this.integer(from.length)];
   }
 
-  /** Short most of the time, now and then many times longer: how disks and networks behave. Never for seconds. */
+  /** Returns a long-tailed delay, like those of disks and networks, capped at `maxDelayMs`. */
   delayMs(usualMs: number): number {
     const delayMs = usualMs * (0.5 + this.next()) * (this.chance(0.03) ? this.between(5, 50) : 1);
     return Math.min(delayMs, delayMsMax);
   }
 
-  /** A source of its own, so that drawing from one does not shift the other. */
+  /** Returns an independent source, so that draws from one do not affect the other. */
   fork(): Random {
     return new Random(Math.floor(this.next() * 2 ** 32));
   }

@@ -1,4 +1,4 @@
-// What a member knows when it starts again and nobody else can be reached.
+// Tests the state that a member recovers when it restarts.
 import { describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../store/consensus/raft/membership.js';
 import { counterBytes } from '../../store/backend/counter.js';
@@ -17,8 +17,8 @@ import { World } from './world.js';
 const identity = { clusterId: 1n, memberId: 1n };
 const voters = [1n, 2n, 3n];
 
-describe('a member that starts again', () => {
-  it('ends, and says why, when its folder has less than it has told the others', async () => {
+describe('a restarted member', () => {
+  it('exits with an explanation when its data directory lacks entries that it acknowledged', async () => {
     const world = new World(1);
     const cluster = new Cluster(world, { founders: 3, driftMax: 0, syncMs: 1 });
     cluster.startAll();
@@ -50,7 +50,7 @@ describe('a member that starts again', () => {
     for (const machine of cluster.running) machine.kill();
   });
 
-  it('knows the membership its tables show, though its log does not say that it is committed', async () => {
+  it('recovers the membership from its backend even if the WAL does not mark it committed', async () => {
     const world = new World(1);
     const process = new Process(world, { rate: 1, wallOffsetMs: 0 });
     const disk = new SimulatedDisk({

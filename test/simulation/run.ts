@@ -1,5 +1,5 @@
-// One run: a cluster lives through a time of faults under load, everything is mended, it has to get going again and agree,
-// and what was seen on the way is checked. Run it again with the same seed, and the same happens.
+// One simulation run: the cluster serves load under faults, all faults are healed, the members must
+// recover and converge, and the recorded history is checked. A run is deterministic for its seed.
 import assert from 'node:assert/strict';
 import { checkKvHistory, explain } from './checkers/kv-history.js';
 import { keyValueText, rangeOf } from './checkers/kv-model.js';
@@ -17,12 +17,12 @@ import { allKeys } from './workload.js';
 import { asError, World } from './world.js';
 
 export interface RunOptions {
-  /** Virtual time of faults. */
+  /** Duration of the fault phase, in virtual time. */
   readonly chaosMs: number;
   readonly clients: number;
   readonly watchers: number;
   readonly print?: (line: string) => void;
-  /** Instead of what the seed draws. */
+  /** Overrides settings that are otherwise drawn from the seed. */
   readonly focus?: Focus;
 }
 
@@ -53,10 +53,10 @@ export const shortRun: RunOptions = { chaosMs: 2_500, clients: 3, watchers: 2 };
 export const longRun: RunOptions = { chaosMs: 20_000, clients: 5, watchers: 4 };
 
 const driftMax = 0.05;
-/** The longer ones are checkpointed. */
+/** The longer TTL exercises lease checkpoints. */
 const leaseTtlChoices = [1, 1, 4] as const;
 const foundersChoices = [1, 3, 3, 3, 3, 3, 3, 5] as const;
-/** Everything works again: how long the cluster may take to serve everyone, to agree, and to end all leases. */
+/** Time limits after healing: to serve every client, then to converge and expire all leases. */
 const recoveryMs = 15_000;
 const settleMs = 10_000;
 
@@ -121,7 +121,7 @@ class Simulation {
     const leaseTtlSeconds = focus.leaseTtlSeconds ?? random.pick(leaseTtlChoices) ?? 1;
     const clientOptions = { thinkMs: 25, timeoutMs: 800, leaseTtlSeconds };
     this.#clients = names('c', options.clients).map(
-      // The first one keeps a lease alive most of the time.
+      // The first client mostly keeps a lease alive.
       (name, i) => new Client(name, parts, { ...clientOptions, isKeeper: i === 0 }),
     );
     this.#watchers = names('w', options.watchers).map(
@@ -170,7 +170,7 @@ class Simulation {
     if (!world.failure && !isServed()) throw new Error(`liveness: ${this.#describe()}`);
   }
 
-  /** Without load all members come to the same state, and every lease ends. */
+  /** Stops the load and checks that all members converge and every lease expires. */
   async #settle(): Promise<void> {
     const world = this.#world;
     for (const client of this.#clients) client.stop();
@@ -182,7 +182,7 @@ class Simulation {
     if (world.failure) return;
     if (this.#isAgreed()) this.#leases.checkAllGone(this.#reference.state);
     if (!isSettled()) throw new Error(`the members do not agree: ${this.#describe()}`);
-    await world.run(world.nowMs + 1_000); // watchers read on
+    await world.run(world.nowMs + 1_000); // Let the watchers catch up.
   }
 
   #checkWhole(): void {
@@ -202,7 +202,7 @@ class Simulation {
     if (verdict.outcome === 'not-linearizable') throw new Error(explain(operations, verdict));
   }
 
-  /** Every member of the last membership is up and knows a leader. */
+  /** Reports whether there is a leader and every member in its membership is running. */
   #isWhole(): boolean {
     const { membership } = this.#cluster;
     if (!membership) return false;

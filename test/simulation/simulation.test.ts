@@ -1,13 +1,18 @@
-// Short runs of a whole cluster with fixed seeds; more of them in more-seeds.long.test.ts. What a run is: run.ts; what is
-// checked: checkers/. When one fails, the message says how to see it again; docs/verification.md says what can be made of it.
+// Short whole-cluster simulations with fixed seeds; more-seeds.long.test.ts has more. run.ts
+// defines a run and checkers/ the invariants. A failure prints the command that reproduces it, and
+// docs/verification.md explains how to interpret it.
 import { describe, expect, it } from '@jest/globals';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
 import { runSimulation, shortRun } from './run.js';
 
 describe('a cluster under faults', () => {
-  it.each(firstSeeds(1, 4))('keeps every promise, seeds %d and on', runFixedSeeds, 60_000);
+  it.each(firstSeeds(1, 4))(
+    'satisfies every invariant for seeds starting at %d',
+    runFixedSeeds,
+    60_000,
+  );
 
-  it('goes the same way again for the same seed, and another way for another', async () => {
+  it('produces the same trace for the same seed and a different one for another seed', async () => {
     const hashes = new Set<number>();
     for (const seed of [11, 12]) {
       const first = await runSimulation(seed, shortRun);

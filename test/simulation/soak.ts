@@ -1,5 +1,6 @@
-// Endless runs with ever new seeds: node dist/test/simulation/soak.js [--seconds=N] [--seed=N] [--runs=N] [--trace]
-// Ends with exit code 1 at the first failure and says how to see it again.
+// Runs simulations with new seeds indefinitely. At the first failure it prints the command that
+// reproduces it and exits with 1.
+// Usage: node dist/test/simulation/soak.js [--seconds=N] [--seed=N] [--runs=N] [--trace]
 import { parseArgs } from 'node:util';
 import { longRun, runSimulation, shortRun, type RunResult } from './run.js';
 
@@ -19,7 +20,7 @@ async function main(): Promise<void> {
   const startedMs = performance.now();
   const untilMs = values.seconds ? startedMs + Number(values.seconds) * 1000 : Infinity;
   const runsMax = values.runs ? Number(values.runs) : values.seed ? 1 : Infinity;
-  // Another place to start from each time: that is what an endless search is for.
+  // Start from a different seed each time, so that every soak explores new runs.
   let seed = values.seed ? Number(values.seed) : Math.floor(performance.timeOrigin) % 2 ** 31;
   const total = { runs: 0, events: 0, answered: 0, virtualMs: 0, unknown: 0 };
   let reportedMs = startedMs;

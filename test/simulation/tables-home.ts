@@ -1,5 +1,5 @@
-// Where a member's tables are, on a simulated disk: each change of which set counts takes its time, and a crash in the
-// middle leaves it done or not done, never half.
+// Simulated storage for a member's backends. Switching the active backend takes time and is atomic:
+// a crash in the middle leaves it either done or not done.
 import type { TablesHome } from '../../store/consensus/backend-storage.js';
 import type { Tables } from '../../store/backend/backend.js';
 import type { Process } from './process.js';
@@ -17,7 +17,7 @@ export class SimulatedTablesHome {
   #current: SimulatedTables;
   #staged: SimulatedTables | undefined;
   #sealed: Sealed | undefined;
-  /** What is being done, to be done or not when the process dies. */
+  /** The change in progress, which a crash may or may not complete. */
   #underWay: (() => void) | undefined;
 
   constructor(random: Random, commitMs: number) {
@@ -43,7 +43,7 @@ export class SimulatedTablesHome {
     this.#staged?.crash();
     if (this.#random.chance(0.5)) this.#underWay?.();
     this.#underWay = undefined;
-    // A set that was being filled may be left lying about; nothing but a seal makes it count.
+    // A partly written backend may remain on disk, but it is ignored unless it was finalized.
     this.#staged = undefined;
   }
 

@@ -1,11 +1,6 @@
-// Tables on a simulated disk: LMDB's promise and no more. A commit is atomic; it takes its time; what was under way when
-// the process died or the power went is there wholly or not at all, in the order of the commits.
-import {
-  keyBytes,
-  keyText,
-  sortedMap,
-  type SortedMap,
-} from '../../store/backend/sorted-map.js';
+// A simulated backend with exactly LMDB's guarantees. Commits take time and are atomic. After a
+// crash or power loss, a prefix of the in-flight commits survives.
+import { keyBytes, keyText, sortedMap, type SortedMap } from '../../store/backend/sorted-map.js';
 import {
   viewOf,
   type TableName,
@@ -29,7 +24,7 @@ export class SimulatedTables {
     this.#commitMs = commitMs;
   }
 
-  /** The next commit is refused. */
+  /** Makes the next commit fail. */
   planFailure(): void {
     this.#failNext = true;
   }
@@ -39,7 +34,7 @@ export class SimulatedTables {
     this.slowness = 1;
   }
 
-  /** The process or the machine died. */
+  /** Simulates a crash of the process or the machine. */
   crash(): void {
     const survivors = this.#random.integer(this.#underWay.length + 1);
     for (const writes of this.#underWay.slice(0, survivors)) this.#write(writes);
@@ -76,7 +71,7 @@ export class SimulatedTables {
   }
 
   #commit(process: Process, writes: readonly TableWrite[]): Promise<void> {
-    // Of a dead process nothing is heard.
+    // A commit by a dead process never settles.
     if (!process.isAlive) return new Promise(() => undefined);
     this.#underWay.push(writes);
     return new Promise((resolve, reject) => {

@@ -1,5 +1,5 @@
-// Windows into the production code for the checkers: methods are wrapped for the time of one run, so that nothing has to
-// be built into the code itself. Only one run at a time has its taps in.
+// Lets the checkers observe production code by wrapping its methods for the duration of a run, so
+// that it needs no test hooks. Only one run can have taps installed at a time.
 import type { Ready } from '../../store/consensus/raft/message.js';
 import { Raft } from '../../store/consensus/raft/raft.js';
 import { StateMachine } from '../../store/state/state-machine.js';
@@ -10,7 +10,7 @@ export interface TapObserver {
   applied(index: number, revision: number): void;
 }
 
-/** The returned function takes them out again. */
+/** Installs the taps and returns a function that removes them. */
 export function installTaps(observer: TapObserver): () => void {
   const raftMethods: RaftMethods = Raft.prototype;
   const machineMethods: MachineMethods = StateMachine.prototype;
@@ -49,7 +49,7 @@ interface CoreLog {
 }
 
 function watched(raft: Raft): WatchedRaft {
-  // as: the core's log is private; a checker of the log has to see it.
+  // Safe because the log is private only at compile time, and the checker must read it.
   const { log } = (raft as unknown as { readonly core: { readonly log: CoreLog } }).core;
   return {
     id: raft.id,

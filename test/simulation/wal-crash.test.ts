@@ -1,4 +1,4 @@
-// The write-ahead log alone on the simulated disk, with the power going at any of its operations.
+// Tests the WAL on the simulated disk, with a power loss at any of its operations.
 import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '../../store/consensus/raft/message.js';
 import { RaftLog } from '../../store/consensus/wal/wal.js';
@@ -34,10 +34,11 @@ class LogMachine {
     return new RaftLog(this.disk.mount(this.process), { identity, start: founded });
   }
 
-  /** False: the power went first. */
+  /** Returns false if power was lost before the save completed. */
   async save(log: RaftLog, entries: readonly Entry[], term: number): Promise<boolean> {
     const outcome = { isSaved: false };
-    const commit = entries.at(-1)!.index; // as a follower that learns of the commit along with the entries
+    // Like a follower that receives the commit index along with the entries.
+    const commit = entries.at(-1)!.index;
     const saved = log.save({ entries, hardState: { term, vote: 1n, commit } }).then(
       () => {
         outcome.isSaved = true;
@@ -54,8 +55,8 @@ class LogMachine {
   }
 }
 
-describe('the write-ahead log and power cuts', () => {
-  it('opens with all that was saved, and commits nothing it does not have', async () => {
+describe('the WAL after a power loss', () => {
+  it('recovers every saved entry, with a commit index within the log', async () => {
     for (let seed = 1; seed <= 60; seed++) {
       const machine = new LogMachine(seed);
       let savedIndex = founded.index;
@@ -82,17 +83,17 @@ describe('the write-ahead log and power cuts', () => {
     }
   });
 
-  it('vouches only for what is on disk, also after a kill that left a write in the page cache', () => {
+  it('reports only durable entries, even after a kill left a write in the page cache', () => {
     for (let seed = 1; seed <= 100; seed++) {
       const machine = new LogMachine(seed);
       const first = machine.open();
       const entry = { index: 2, term: 1, type: 'normal', data: Buffer.from('x') } as const;
       void first.save({ entries: [entry], hardState: { term: 1, vote: 1n, commit: 1 } });
-      machine.process.kill(); // before the sync is done
+      machine.process.kill(); // Before the fsync completes.
       const seen = machine.open().lastIndex;
       machine.process.kill();
       machine.disk.losePower();
-      // Whoever read it may have answered for it.
+      // The process that read the entry may have acknowledged it.
       expect({ seed, lastIndex: machine.open().lastIndex }).toEqual({ seed, lastIndex: seen });
     }
   });

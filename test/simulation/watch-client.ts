@@ -1,5 +1,5 @@
-// A client that watches: through one member until that dies or ends the watch, then on from the next revision through
-// another. Each stretch is recorded for the checker.
+// A simulated watch client. It watches through one member until that member dies or ends the watch,
+// then resumes from the next revision through another. Each watch is recorded for the checker.
 import { setMaxListeners } from 'node:events';
 import type { WatchBatch, WatchQuery } from '../../store/kv.js';
 import { checkWatch, type WatchRecord } from './checkers/watches.js';
@@ -9,17 +9,17 @@ import type { Random } from './random.js';
 import { allKeys, keyNames } from './workload.js';
 import type { World } from './world.js';
 
-/** A member as a watcher sees it. */
+/** A watcher's view of a member. */
 export interface Watched {
   readonly revision: number;
   watch(query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchBatch>;
-  /** Aborts when the process is no more. */
+  /** Aborts when the process dies. */
   readonly died: AbortSignal;
 }
 
 export interface WatchAccess {
   pick(random: Random): bigint | undefined;
-  /** Runs `use` in the member's process, if it is up then. */
+  /** Runs `use` in the member's process, if it is running. */
   enter(member: bigint, use: (member: Watched) => void): void;
 }
 
@@ -48,7 +48,7 @@ export class WatchClient {
     this.#startLater(this.#newQuery());
   }
 
-  /** @param upTo what an open watch must have got by now, if it is open on one of the `members` */
+  /** @param upTo The revision that a watch still open on one of `members` must have reached. */
   check(reference: Reference, upTo: number, members: readonly bigint[]): void {
     for (const record of this.#records) {
       const isOwed = record === this.#current && members.includes(record.member);
@@ -65,7 +65,7 @@ export class WatchClient {
     this.#abort.abort();
   }
 
-  /** From now on it reads what is there. */
+  /** Stops simulating a slow consumer. */
   hurry(): void {
     this.#isHurried = true;
   }
@@ -111,7 +111,7 @@ export class WatchClient {
         this.#world.fail(error);
       });
     });
-    // The member may be gone by then.
+    // Retry in case the member died before the watch started.
     this.#world.schedule(2_000, () => {
       if (isStarted) return;
       isStarted = true;
@@ -154,7 +154,7 @@ export class WatchClient {
     else this.#world.fail(error);
   }
 
-  /** Whatever was seen last, be it a mark: the next one is owed from there on. */
+  /** Usually resumes after the last revision seen, including a progress notification's. */
   #resume(record: OpenRecord): void {
     const last = record.batches.at(-1)?.revision ?? record.startRevision - 1;
     const isFresh = this.#random.chance(0.15);

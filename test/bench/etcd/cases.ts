@@ -1,16 +1,17 @@
-// The cases: each gives one figure for one server (or cluster), so that two servers can be put side by side.
+// The etcd benchmark cases. Each yields one number per server or cluster, so that two
+// implementations can be compared.
 import { Buffer } from 'node:buffer';
 import { EtcdLoader } from './loader.js';
 
 export interface Case {
   readonly name: string;
-  /** Units a second: more is better. */
+  /** Returns operations per second. */
   readonly run: (endpoints: readonly string[]) => Promise<number>;
 }
 
 const value = Buffer.alloc(1024, 'v');
 const bytes = (text: string): Uint8Array => Buffer.from(text);
-/** Bursts of a case; the median counts. */
+/** Number of bursts per case. The median is reported. */
 const bursts = 3;
 
 const median = (values: readonly number[]): number =>
@@ -25,7 +26,7 @@ async function measured(
   const loader = new EtcdLoader(endpoints, clients);
   try {
     const found: number[] = [];
-    // The first burst warms both sides.
+    // The first burst warms up the client and the server.
     for (let burst = 0; burst <= bursts; burst++) {
       const { perSecond } = await loader.run(count, (i, client) =>
         request(loader, burst * count + i, client),
@@ -68,7 +69,9 @@ async function ranges(endpoints: readonly string[], limit: number): Promise<numb
   );
 }
 
-/** As an API server updates an object: compare the revision, put, else read. */
+/**
+ * Runs the txn that kube-apiserver uses for updates: compare the revision, then put or else read.
+ */
 function txns(endpoints: readonly string[]): Promise<number> {
   return measured(endpoints, 64, 5000, (loader, i, client) => {
     const key = bytes(`txn/${i}`);
@@ -84,7 +87,7 @@ function txns(endpoints: readonly string[]): Promise<number> {
   });
 }
 
-/** One writer, 1,000 watches on its key: events that arrive a second. */
+/** Measures events delivered per second with one writer and 1,000 watches on its key. */
 async function fanOut(endpoints: readonly string[]): Promise<number> {
   const watchers = 1000;
   const writes = 100;

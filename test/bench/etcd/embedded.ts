@@ -1,4 +1,4 @@
-// Figures of the embedded store alone: durable puts in the process, and what a million keys cost at a restart.
+// Benchmarks of the embedded store: in-process durable puts, and restart cost with a million keys.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -69,12 +69,14 @@ export function durablePuts(): Promise<string[]> {
   });
 }
 
-/** Memory a key takes and the time to open them again; values of 1 KB for the first 100,000, small ones after. */
+/**
+ * Measures memory use and reopen time. The first 100,000 values are 1 KB; the rest are 100 bytes.
+ */
 export function growth(): Promise<string[]> {
   return withFolder(async (dataDir) => {
     const found: string[] = [];
     const rss = (): number => {
-      (globalThis as { gc?: () => void }).gc?.(); // as: node --expose-gc
+      (globalThis as { gc?: () => void }).gc?.(); // Safe because node --expose-gc defines gc.
       return process.memoryUsage().rss;
     };
     const before = rss();

@@ -1,4 +1,5 @@
-// A light gRPC client on node:http2, the same for every server: what it costs itself stays small beside what is measured.
+// A minimal gRPC client on node:http2. Every server is measured with it, and its own overhead is
+// small compared with what it measures.
 import http2, { type ClientHttp2Session } from 'node:http2';
 import { methodType, type Partially } from '../../../store/etcd-server/codec.js';
 import type { Methods } from '../../../store/etcd-server/messages.js';
@@ -16,18 +17,18 @@ export class EtcdLoader {
   readonly #clients: number;
   readonly #sessions: readonly ClientHttp2Session[];
 
-  /** `clients` requests at a time, spread over the endpoints. */
+  /** Opens connections for `clients` concurrent requests, spread over the endpoints. */
   constructor(endpoints: readonly string[], clients: number) {
     this.#clients = clients;
     const count = Math.max(endpoints.length, Math.ceil(clients / clientsPerConnection));
     this.#sessions = Array.from({ length: count }, (_, i) => {
       const session = http2.connect(endpoints[i % endpoints.length] ?? '');
-      session.on('error', () => undefined); // requests report it
+      session.on('error', () => undefined); // Each request reports the error.
       return session;
     });
   }
 
-  /** Error: the gRPC message of an answer that is not OK. */
+  /** Makes a unary call. Rejects with the gRPC message if the status is not OK. */
   ask<Path extends keyof Methods>(
     path: Path,
     request: Partially<Methods[Path][0]>,
@@ -51,7 +52,9 @@ export class EtcdLoader {
     });
   }
 
-  /** A watch; `onEvents` gets the number of events of each answer. Resolves when it is created. */
+  /**
+   * Opens a watch and resolves once it is created. `onEvents` receives each response's event count.
+   */
   watch(key: string, client: number, onEvents: (count: number) => void): Promise<void> {
     const { request, response } = methodType('etcdserverpb.Watch/Watch');
     return new Promise((resolve, reject) => {
@@ -74,7 +77,7 @@ export class EtcdLoader {
     });
   }
 
-  /** `count` requests, `clients` at a time. */
+  /** Runs `count` requests with one in flight per client. */
   async run(
     count: number,
     request: (i: number, client: number) => Promise<unknown>,

@@ -1,5 +1,6 @@
-// npm run bench:etcd: frontdesk's store beside a real etcd, in turns, with the same client on the same machine; then what
-// only the embedded store has. Ratios are what to read: absolute figures are this machine's. Not a test.
+// `npm run bench:etcd` alternates between frontdesk's store and a real etcd, with the same client
+// on the same machine, and then benchmarks the embedded store. Compare the ratios, because absolute
+// numbers depend on the machine. This is not a test.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';
@@ -16,7 +17,7 @@ const row = (name: string, ours: string, theirs: string, ratio: string): void =>
 
 const programs = [frontdeskEtcd, ['etcd']] as const;
 
-/** Each case gets servers of its own, ours and then theirs, so that what is disturbed disturbs both. */
+/** Runs each case on fresh servers, frontdesk and then etcd, so that machine noise affects both. */
 async function compare(
   list: readonly Case[],
   start: (program: readonly string[]) => Promise<readonly EtcdProcess[]>,
@@ -36,7 +37,7 @@ async function compare(
   }
 }
 
-/** etcdctl's own judgement; it runs for a minute a load. */
+/** Runs `etcdctl check perf`, which takes one minute per load. */
 async function checkPerf(load: string): Promise<void> {
   const found: string[] = [];
   for (const program of programs) {

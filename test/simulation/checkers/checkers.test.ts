@@ -1,4 +1,4 @@
-// Every checker is shown a good history and bad ones.
+// Runs each checker on a valid history and on invalid ones.
 import { describe, expect, it } from '@jest/globals';
 import type { WatchBatch, WatchEvent } from '../../../store/kv.js';
 import type { Command } from '../../../store/state/command.js';
@@ -35,7 +35,7 @@ function referenceOf(...commands: readonly Command[]): Reference {
   return reference;
 }
 
-describe('the checker of Raft', () => {
+describe('RaftSafety', () => {
   const entry = (index: number, term: number, text = 'x'): Entry => ({
     index,
     term,
@@ -64,11 +64,11 @@ describe('the checker of Raft', () => {
     ...part,
   });
   const message = (part: object): Message =>
-    // as: only the fields under test are given
+    // Safe because the checker reads only the fields that each test sets.
     ({ from: 1n, to: 2n, term: 1, ...part }) as Message;
   const safety = (): RaftSafety => new RaftSafety(1, () => undefined);
 
-  it('lets a plain course of events pass', () => {
+  it('accepts a valid sequence of events', () => {
     const checker = safety();
     const log = [entry(2, 1), entry(3, 1)];
     checker.sent(message({ type: 'append' }));
@@ -80,7 +80,7 @@ describe('the checker of Raft', () => {
     expect(checker.lastCommitted).toBe(3);
   });
 
-  it('sees two leaders in a term', () => {
+  it('detects two leaders in one term', () => {
     const checker = safety();
     checker.sent(message({ type: 'append' }));
     expect(() => {
@@ -88,7 +88,7 @@ describe('the checker of Raft', () => {
     }).toThrow(/election safety/);
   });
 
-  it('sees a second vote in a term', () => {
+  it('detects a second vote in one term', () => {
     const checker = safety();
     checker.sent(message({ type: 'vote-reply', granted: true }));
     expect(() => {
@@ -96,7 +96,7 @@ describe('the checker of Raft', () => {
     }).toThrow(/votes for 3 and 2/);
   });
 
-  it('sees a leader that cuts its log', () => {
+  it('detects a leader that truncates its log', () => {
     const checker = safety();
     checker.readyTaken(raft(1n, [entry(2, 1), entry(3, 1)], 'leader'), ready({}));
     expect(() => {
@@ -104,7 +104,7 @@ describe('the checker of Raft', () => {
     }).toThrow(/append-only/);
   });
 
-  it('sees logs that differ where index and term are the same, or before', () => {
+  it('detects logs that differ at or before an entry with the same index and term', () => {
     const checker = safety();
     const save = (entries: readonly Entry[]) => () => {
       checker.readyTaken(raft(1n), ready({ save: { entries } }));
@@ -114,7 +114,7 @@ describe('the checker of Raft', () => {
     expect(save([entry(2, 2), entry(3, 2)])).toThrow(/follows different logs/);
   });
 
-  it('sees a leader without a committed entry', () => {
+  it('detects a leader that lacks a committed entry', () => {
     const checker = safety();
     checker.readyTaken(raft(1n), ready({ apply: [entry(2, 1), entry(3, 1)] }));
     const state = { role: 'leader', leader: 2n, term: 2 } as const;
@@ -123,7 +123,7 @@ describe('the checker of Raft', () => {
     }).toThrow(/leader completeness: 2, leader of term 2, lacks 1\/3/);
   });
 
-  it('sees another entry applied at the same index', () => {
+  it('detects different entries applied at the same index', () => {
     const checker = safety();
     checker.readyTaken(raft(1n), ready({ apply: [entry(2, 1)] }));
     expect(() => {
@@ -132,10 +132,10 @@ describe('the checker of Raft', () => {
   });
 });
 
-describe('the reference', () => {
+describe('Reference', () => {
   const reference = referenceOf(put('a', '1'), put('b', '2'), remove, put('a', '3'));
 
-  it('knows every revision', () => {
+  it('checks reads at current and past revisions', () => {
     const now = rangeOf(reference.state, everything);
     reference.checkRead('read', everything, now);
     const before = rangeOf(reference.stateAt(3), everything, 5);
@@ -146,7 +146,7 @@ describe('the reference', () => {
     }).toThrow(/old read at revision 4/);
   });
 
-  it('sees a member whose revision is another one after the same entry', () => {
+  it('detects a member at a different revision after the same entry', () => {
     reference.checkApplied('1', 4, 4);
     expect(() => {
       reference.checkApplied('1', 4, 5);
@@ -154,7 +154,7 @@ describe('the reference', () => {
   });
 });
 
-describe('the checker of watches', () => {
+describe('checkWatch', () => {
   const reference = referenceOf(put('a', '1'), put('b', '2'), remove, put('a', '3'));
   const batch = (revision: number): WatchBatch => ({
     revision,
@@ -175,13 +175,13 @@ describe('the checker of watches', () => {
       checkWatch(record(batches), reference, upTo);
     };
 
-  it('lets a whole watch pass, and one that has not got everything yet', () => {
+  it('accepts a complete watch and one that is still catching up', () => {
     check(all, 5)();
     check(all.slice(0, 2))();
     check([batch(2), { revision: 2, events: [] }])();
   });
 
-  it('sees what is out of order, twice, or left out', () => {
+  it('detects reordered, duplicated and missing revisions', () => {
     expect(check([batch(3), batch(2)])).toThrow(/2 is left out before 3/);
     expect(check([batch(2), batch(2)])).toThrow(/not ordered/);
     expect(check([batch(2), batch(3), batch(2)])).toThrow(/not ordered/);
@@ -189,17 +189,17 @@ describe('the checker of watches', () => {
     expect(check(all.slice(0, 3), 5)).toThrow(/5 never arrived/);
   });
 
-  it('sees a revision that comes in parts', () => {
+  it('detects a revision split across batches', () => {
     const whole = batch(4);
     const parts = whole.events.map((event) => ({ revision: 4, events: [event] }));
     expect(check([batch(2), batch(3), ...parts])).toThrow(/revision 4 is/);
   });
 
-  it('sees a progress mark that comes before what it vouches for', () => {
+  it('detects a progress notification that precedes the events it covers', () => {
     expect(check([batch(2), { revision: 3, events: [] }])).toThrow(/3 is left out/);
   });
 
-  it('sees a wrong or a missing previous value', () => {
+  it('detects a wrong or missing previous value', () => {
     const query = { ...everything, prevKv: true };
     const [event] = batch(4).events;
     const [a, b] = [...reference.stateAt(3).keys].map(toKeyValue);
@@ -218,7 +218,7 @@ describe('the checker of watches', () => {
     expect(check([a])).toThrow(/previous value is missing/);
   });
 
-  it('sees a watch that was ended as compacted though it was not', () => {
+  it('detects a watch wrongly canceled as compacted', () => {
     const ended = { ...record([batch(2)]), compactedAt: 3 };
     expect(() => {
       checkWatch(ended, reference);
@@ -226,8 +226,8 @@ describe('the checker of watches', () => {
   });
 });
 
-describe('the checker of leases', () => {
-  it('lets a lease end after its time, or when a client asks', () => {
+describe('LeaseSafety', () => {
+  it('accepts a lease that ends after its TTL or is revoked by a client', () => {
     const leases = new LeaseSafety(1.1);
     leases.acknowledged(1n, 0, 2);
     leases.revoked(1n, 2_000);
@@ -237,7 +237,7 @@ describe('the checker of leases', () => {
     leases.checkAllGone(referenceOf().state);
   });
 
-  it('sees one that ends before its renewal is over', () => {
+  it('detects a lease that expires before its renewed TTL', () => {
     const leases = new LeaseSafety(1);
     leases.acknowledged(1n, 0, 2);
     leases.acknowledged(1n, 1_500, 2);
@@ -246,7 +246,7 @@ describe('the checker of leases', () => {
     }).toThrow(/lease safety/);
   });
 
-  it('sees leases and keys that outlive everything', () => {
+  it('detects leases and keys that never expire', () => {
     const leases = new LeaseSafety(1);
     const grant: Command = { type: 'lease-grant', id: 7n, ttlSeconds: 2 };
     expect(() => {
@@ -255,14 +255,14 @@ describe('the checker of leases', () => {
   });
 });
 
-describe('the model of the whole store in the search', () => {
+describe('checkKvHistory', () => {
   const reference = referenceOf(put('a', '1'), put('a', '2'));
   const operation = (
     request: KvRequest,
     answer: KvAnswer | undefined,
     calledAt: number,
   ): KvOperation => ({ client: 'c', request, answer, calledAt, returnedAt: calledAt + 1 });
-  // as: put() gives a txn
+  // Safe because put() returns a txn.
   const write = (value: string): KvRequest => put('a', value) as KvRequest;
   const wrote = (revision: number): KvAnswer => ({
     type: 'txn',
@@ -274,7 +274,7 @@ describe('the model of the whole store in the search', () => {
     result: rangeOf(reference.stateAt(revision), everything),
   });
 
-  it('tells a good history from one with a stale read, a lost write or a revision used twice', () => {
+  it('accepts valid histories and rejects stale reads, lost writes and reused revisions', () => {
     const outcome = (...operations: KvOperation[]): string => checkKvHistory(operations).outcome;
     const first = operation(write('1'), wrote(2), 0);
     const second = operation(write('2'), wrote(3), 2);

@@ -1,5 +1,5 @@
-// What clients asked of the whole store and were told, as a history for the linearizability search: the model is the
-// store with its revisions, so that an answer also says how many writes came before it.
+// Checks a history of client operations for linearizability against a model of the whole store. The
+// model includes revisions, so each response also shows how many writes preceded it.
 import type { RangeQuery } from '../../../store/kv.js';
 import {
   checkLinearizability,
@@ -22,9 +22,12 @@ import type { RangeResult } from '../../../store/kv.js';
 
 export type KvRequest =
   | ModelRequest
-  /** Linearizable, at the current revision. */
+  /** A linearizable read at the current revision. */
   | { readonly type: 'range'; readonly query: RangeQuery }
-  /** Nobody was told of it, but the log has it: the `rank`th of its kind there, when the store was at `atRevision`. */
+  /**
+   * A request that got no response but is in the log. It is number `rank` among such requests, and
+   * was applied when the store was at `atRevision`.
+   */
   | {
       readonly type: 'logged';
       readonly request: ModelRequest;
@@ -41,7 +44,7 @@ export function checkKvHistory(operations: readonly KvOperation[]): Verdict {
 
 interface SearchState {
   readonly store: ModelState;
-  /** Requests of type 'logged' so far: they come in the order of the log. */
+  /** Number of 'logged' requests so far. They must be linearized in log order. */
   readonly logged: number;
 }
 
@@ -55,7 +58,7 @@ const kvModel: SequentialModel<SearchState, KvRequest, KvAnswer> = {
       const expected = rangeText(rangeOf(store, request.query));
       return answer?.type === 'range' && rangeText(answer.result) === expected ? at : undefined;
     }
-    // What is compacted is not searched for, so that old compactions need no place.
+    // The search ignores the compaction revision, so earlier compactions need not be ordered.
     if (request.type === 'compact')
       return answer?.type === 'done' && answer.revision === store.revision ? at : undefined;
     const isLogged = request.type === 'logged';
@@ -73,7 +76,7 @@ const kvModel: SequentialModel<SearchState, KvRequest, KvAnswer> = {
     a.logged === b.logged && (a.store === b.store || textOf(a.store) === textOf(b.store)),
 };
 
-/** Lines for a failure: the operations around the one that fits nowhere. */
+/** Formats a failure, listing the operations around the one that cannot be linearized. */
 export function explain(operations: readonly KvOperation[], verdict: Verdict): string {
   if (verdict.outcome !== 'not-linearizable') return verdict.outcome;
   const { reached, stuckAt } = verdict;
@@ -116,7 +119,7 @@ export function requestText(request: KvRequest): string {
   });
 }
 
-/** JSON.stringify has turned a Buffer into this by the time the replacer sees it. */
+/** Recognizes the form in which JSON.stringify passes a Buffer to a replacer. */
 function isBytes(value: unknown): value is { readonly data: readonly number[] } {
   return typeof value === 'object' && value !== null && 'type' in value && value.type === 'Buffer';
 }

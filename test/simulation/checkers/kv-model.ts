@@ -1,5 +1,6 @@
-// The store as etcd documents it, in the plainest way: a map of keys, a revision, leases. Written without a look at
-// store/mvcc, so that one can be held against the other. Immutable: a state is kept for every revision.
+// A minimal model of etcd's documented semantics: a key map, a revision and leases. It was written
+// independently of store/mvcc so that each can check the other. States are immutable, because one
+// is retained for every revision.
 import type {
   Compare,
   DeleteOp,
@@ -33,20 +34,20 @@ export interface ModelState {
 export interface ModelEvent {
   readonly type: 'put' | 'delete';
   readonly key: string;
-  /** For a delete: only `mod` counts. */
+  /** For a delete, only `mod` is meaningful. */
   readonly kv: ModelKey;
 }
 
 export interface ModelStep {
   readonly state: ModelState;
   readonly answer: ModelAnswer;
-  /** What a watch shows of it, in order. */
+  /** The resulting watch events, in order. */
   readonly events: readonly ModelEvent[];
 }
 
 export type ModelAnswer =
   | { readonly type: 'txn'; readonly result: TxnResult }
-  /** `revision`: of the store then. */
+  /** `revision` is the store's revision after the request. */
   | { readonly type: 'done'; readonly revision: number }
   | { readonly type: 'error'; readonly code: StoreErrorCode };
 
@@ -54,7 +55,7 @@ export type ModelRequest =
   | { readonly type: 'txn'; readonly txn: Txn }
   | { readonly type: 'compact'; readonly revision: number }
   | { readonly type: 'lease-grant'; readonly id: bigint }
-  /** `isExpiry`: by the store itself, so it may find nothing. */
+  /** A revocation by a client, or an expiry by the store. */
   | { readonly type: 'lease-revoke'; readonly id: bigint };
 
 export const emptyState: ModelState = {
@@ -83,7 +84,7 @@ export function stepModel(state: ModelState, request: ModelRequest): ModelStep {
   }
 }
 
-/** A range at the current revision, or at an old one whose state is given. */
+/** Evaluates a range against `state`, which may be the state of a past revision. */
 export function rangeOf(state: ModelState, query: RangeQuery, revision = state.revision) {
   const found = matching(state, query);
   const limit = query.limit !== undefined && query.limit > 0 ? query.limit : Infinity;
@@ -97,7 +98,7 @@ export function rangeOf(state: ModelState, query: RangeQuery, revision = state.r
   };
 }
 
-/** Two results are the same when their texts are. */
+/** Formats a response so that two responses are equal exactly when their strings are. */
 export function answerText(answer: ModelAnswer): string {
   if (answer.type === 'error') return `error ${answer.code}`;
   return answer.type === 'done' ? `done at ${answer.revision}` : txnText(answer.result);
@@ -222,7 +223,7 @@ function orderOf(kv: ModelKey | undefined, compare: Compare): number {
 const order = <T extends string | number | bigint>(a: T, b: T): number =>
   a < b ? -1 : a > b ? 1 : 0;
 
-/** A state while a txn writes to it. */
+/** A mutable copy of a state, used while a txn writes to it. */
 class Draft {
   readonly events: ModelEvent[] = [];
   readonly #before: ModelState;

@@ -1,16 +1,16 @@
-// Lease safety: a lease that was granted or renewed with success is not ended by the store before its time is over, on
-// whatever clock a leader may have. And its liveness: once somebody leads in peace, leases nobody renews are gone.
+// Checks lease safety: the store never expires a granted or renewed lease before its TTL, whatever
+// the leader's clock rate. Also checks liveness: under a stable leader, unrenewed leases expire.
 import assert from 'node:assert/strict';
 import type { ModelState } from './kv-model.js';
 
 interface KnownLease {
-  /** In the world's time: not before this may the store end it. */
+  /** The earliest simulated time at which the store may expire the lease. */
   aliveUntilMs: number;
   isRevokedByClient: boolean;
 }
 
 export class LeaseSafety {
-  /** The fastest clock among the members. */
+  /** The rate of the fastest member clock. */
   readonly #rateMax: number;
   readonly #leases = new Map<bigint, KnownLease>();
 
@@ -18,19 +18,19 @@ export class LeaseSafety {
     this.#rateMax = rateMax;
   }
 
-  /** A grant or a renewal, called at `calledMs`, was acknowledged. */
+  /** Records that a grant or renewal sent at `calledMs` was acknowledged. */
   acknowledged(id: bigint, calledMs: number, ttlSeconds: number): void {
     const lease = this.#lease(id);
     const untilMs = calledMs + (ttlSeconds * 1000) / this.#rateMax;
     lease.aliveUntilMs = Math.max(lease.aliveUntilMs, untilMs);
   }
 
-  /** A client is about to ask for its end. */
+  /** Records that a client is about to revoke the lease. */
   revokeCalled(id: bigint): void {
     this.#lease(id).isRevokedByClient = true;
   }
 
-  /** The log has ended it. */
+  /** Checks a revocation that was committed to the log. */
   revoked(id: bigint, nowMs: number): void {
     const { aliveUntilMs, isRevokedByClient } = this.#lease(id);
     if (isRevokedByClient || nowMs >= aliveUntilMs) return;
@@ -39,7 +39,9 @@ export class LeaseSafety {
     );
   }
 
-  /** Long after the last renewal, with a stable leader. */
+  /**
+   * Checks that every lease has expired. Call it long after the last renewal, with a stable leader.
+   */
   checkAllGone({ leases, keys }: ModelState): void {
     assert.deepEqual([...leases], [], 'leases that nobody renews are ended');
     const held = [...keys].filter(([, { lease }]) => lease !== 0n).map(([key]) => key);

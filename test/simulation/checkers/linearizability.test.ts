@@ -14,7 +14,6 @@ const register: SequentialModel<number, Request, Answer> = {
   isEqual: (a, b) => a === b,
 };
 
-/** `[request, answer, called, returned]` */
 const operation = (
   request: Request,
   answer: Answer | undefined,
@@ -25,7 +24,7 @@ const operation = (
 const outcomeOf = (operations: readonly Operation<Request, Answer>[]): string =>
   checkLinearizability(register, operations).outcome;
 
-describe('the search for a linear order', () => {
+describe('checkLinearizability', () => {
   it('accepts overlapping writes whose reads agree on one order', () => {
     expect(
       outcomeOf([
@@ -38,7 +37,7 @@ describe('the search for a linear order', () => {
     ).toBe('linearizable');
   });
 
-  it('refuses a read of what was overwritten before it was called', () => {
+  it('rejects a read of a value that was overwritten before the read began', () => {
     const verdict = checkLinearizability(register, [
       operation({ write: 1 }, 'ok', 0, 1),
       operation({ write: 2 }, 'ok', 2, 3),
@@ -47,7 +46,7 @@ describe('the search for a linear order', () => {
     expect(verdict).toMatchObject({ outcome: 'not-linearizable', stuckAt: 2 });
   });
 
-  it('refuses two reads that see two overlapping writes in opposite orders', () => {
+  it('rejects reads that see two overlapping writes in opposite orders', () => {
     expect(
       outcomeOf([
         operation({ write: 1 }, 'ok', 0, 10),
@@ -59,13 +58,13 @@ describe('the search for a linear order', () => {
     ).toBe('not-linearizable');
   });
 
-  it('refuses a lost write', () => {
+  it('rejects a lost write', () => {
     expect(outcomeOf([operation({ write: 1 }, 'ok', 0, 1), operation('read', 0, 2, 3)])).toBe(
       'not-linearizable',
     );
   });
 
-  it('lets a write without an answer happen late, or never, but not before its call', () => {
+  it('lets a write without a response take effect late or never, but not before its call', () => {
     const lost = operation({ write: 1 }, undefined, 2, Infinity);
     const before = operation('read', 0, 3, 4);
     expect(outcomeOf([lost, before, operation('read', 1, 5, 6)])).toBe('linearizable');
@@ -76,7 +75,7 @@ describe('the search for a linear order', () => {
     );
   });
 
-  it('agrees with trying every order, over random small histories', () => {
+  it('agrees with brute force on small random histories', () => {
     const random = new Random(7);
     let refused = 0;
     for (let i = 0; i < 400; i++) {
@@ -91,7 +90,7 @@ describe('the search for a linear order', () => {
     expect(refused).toBeGreaterThan(100);
   });
 
-  it('gives up, and says so, after the looks it is allowed', () => {
+  it('returns unknown when the step limit is exceeded', () => {
     const writes = Array.from({ length: 30 }, (_, i) =>
       operation({ write: i % 3 }, 'ok', i, 100 + i),
     );

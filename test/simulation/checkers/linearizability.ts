@@ -1,34 +1,42 @@
-// Is there an order of the operations, each at one moment between its call and its return, in which a sequential model
-// gives the same answers? The search of Wing and Gong with Lowe's cache, as in Porcupine: take an operation whose call
-// comes before every return that is still open; never look twice at the same (operations taken, state).
-// An operation without an answer may have happened at any time after its call, or never.
+// A linearizability checker. It searches for an order of the operations, each taking effect between
+// its call and its return, in which a sequential model gives the same responses.
+//
+// This is the Wing and Gong algorithm with Lowe's cache, as in Porcupine: linearize an operation
+// whose call precedes every pending return, and never revisit a (linearized set, state) pair. An
+// operation without a response may take effect at any time after its call, or never.
 
 export interface Operation<Request, Answer> {
   readonly request: Request;
-  /** Undefined: nobody knows whether it happened. */
+  /** The response, or undefined if the outcome is unknown. */
   readonly answer: Answer | undefined;
-  /** Moments of the call and the return, all different; the return counts only when there is an answer. */
+  /** Unique logical timestamps. `returnedAt` is ignored for an operation without a response. */
   readonly calledAt: number;
   readonly returnedAt: number;
 }
 
 export interface SequentialModel<State, Request, Answer> {
   readonly initial: State;
-  /** The state after; undefined when `answer` is not what the model gives. The same object when nothing changed. */
+  /**
+   * Returns the next state, or undefined if the model does not give this response. Returns the same
+   * object if nothing changed.
+   */
   readonly step: (state: State, request: Request, answer: Answer | undefined) => State | undefined;
   readonly isEqual: (a: State, b: State) => boolean;
 }
 
 export type Verdict =
   | { readonly outcome: 'linearizable'; readonly looks: number }
-  /** `reached`: indices of the operations in the longest order found; `stuckAt` could not be put behind any. */
+  /**
+   * `reached` holds the operation indices of the longest order found. `stuckAt` is the operation
+   * that could not follow it.
+   */
   | {
       readonly outcome: 'not-linearizable';
       readonly reached: readonly number[];
       readonly stuckAt: number;
       readonly looks: number;
     }
-  /** More looks than allowed. */
+  /** The search exceeded its step limit. */
   | { readonly outcome: 'unknown'; readonly looks: number };
 
 export function checkLinearizability<State, Request, Answer>(
@@ -39,7 +47,7 @@ export function checkLinearizability<State, Request, Answer>(
   return new Search(model, operations).run(looksMax);
 }
 
-/** A call or a return, in a list from which operations that have been taken are lifted out. */
+/** A call or return event in a doubly linked list. Linearized operations are lifted out of it. */
 interface Moment {
   readonly operation: number;
   readonly isCall: boolean;
@@ -49,7 +57,7 @@ interface Moment {
 
 interface Taken<State> {
   readonly call: Moment;
-  /** Before it was taken. */
+  /** The state before the operation. */
   readonly state: State;
 }
 
@@ -62,7 +70,7 @@ class Search<State, Request, Answer> {
   readonly #seen = new SeenSet<State>();
   readonly #taken: BitSet;
   #state: State;
-  /** Operations with an answer not taken yet. */
+  /** Number of operations that have a response and are not linearized yet. */
   #openCount = 0;
   #reached: readonly number[] = [];
   #stuckAt = -1;
@@ -87,7 +95,8 @@ class Search<State, Request, Answer> {
         at = this.#take(at) ? this.#head.next : at.next;
         continue;
       }
-      // A return of an operation that had to come earlier (or the end of the list): something before was wrong.
+      // This is the return of an operation that had to come earlier, or the end of the list, so
+      // backtrack.
       this.#note(at);
       const last = this.#stack.pop();
       if (!last) {
@@ -104,7 +113,7 @@ class Search<State, Request, Answer> {
     const { request, answer } = this.#operations[call.operation]!;
     const next = this.#model.step(this.#state, request, answer);
     if (next === undefined) return false;
-    // Without an answer and without an effect it need not be taken at all.
+    // An operation with no response and no effect does not need to be linearized.
     if (answer === undefined && next === this.#state) return false;
     this.#taken.flip(call.operation);
     if (!this.#seen.add(this.#taken, next, this.#model.isEqual)) {
@@ -161,7 +170,7 @@ function lift(moment: Moment): void {
   if (moment.next) moment.next.previous = moment.previous;
 }
 
-/** Undoes lift(), in the opposite order of the lifting. */
+/** Undoes lift(). Calls must be made in the reverse order of the lifts. */
 function putBack(moment: Moment): void {
   if (moment.previous) moment.previous.next = moment;
   if (moment.next) moment.next.previous = moment;
@@ -169,7 +178,7 @@ function putBack(moment: Moment): void {
 
 class BitSet {
   readonly words: Uint32Array;
-  /** Changes with every bit; equal sets have equal hashes. */
+  /** Updated on every flip. Equal sets have equal hashes. */
   hash = 0;
 
   constructor(size: number) {
@@ -187,7 +196,7 @@ class BitSet {
   }
 }
 
-/** A different 32-bit pattern for every bit (the finaliser of MurmurHash3). */
+/** Maps each bit index to a distinct 32-bit pattern, using the MurmurHash3 finalizer. */
 function scramble(bit: number): number {
   let hash = (bit + 0x9e3779b9) | 0;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
@@ -198,7 +207,7 @@ function scramble(bit: number): number {
 class SeenSet<State> {
   readonly #byHash = new Map<number, { readonly words: Uint32Array; readonly state: State }[]>();
 
-  /** False: it was there. */
+  /** Returns false if the pair was already present. */
   add(taken: BitSet, state: State, isEqual: (a: State, b: State) => boolean): boolean {
     const known = this.#byHash.get(taken.hash) ?? [];
     if (known.some((each) => taken.isEqual(each.words) && isEqual(each.state, state))) return false;

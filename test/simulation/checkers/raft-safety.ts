@@ -1,18 +1,19 @@
-// Raft's five safety properties (Raft fig. 3), watched from outside: what members hand to their disks, apply, send and
-// claim to be. It outlives every restart, so a promise broken by one is seen.
+// Checks Raft's five safety properties (Raft fig. 3) by observing what members persist, apply and
+// send, and which role they report. The checker outlives restarts, so it detects violations that
+// span them.
 import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
 import type { Entry, MemberId, Message, Ready } from '../../../store/consensus/raft/message.js';
 
-/** A member's core, as far as it is looked at. */
+/** The part of a member's Raft state that the checker reads. */
 export interface WatchedRaft {
   readonly id: MemberId;
   readonly role: string;
   readonly term: number;
   readonly lastIndex: number;
-  /** Undefined when the log does not tell (before its start, behind its end). */
+  /** Returns undefined if the index is outside the log. */
   termAt(index: number): number | undefined;
-  /** The log starts behind this. */
+  /** The index just before the log's first entry. */
   readonly logStart: number;
 }
 
@@ -22,15 +23,15 @@ interface KnownEntry {
 }
 
 export class RaftSafety {
-  /** Index of the founding membership; entries come after it. */
+  /** Index of the initial membership. Entries follow it. */
   readonly #start: number;
-  /** Told of each entry once, in index order, when the first member applies it. */
+  /** Called once per entry, in index order, when the first member applies it. */
   readonly #onCommitted: (entry: Entry) => void;
   readonly #committed: { readonly term: number; readonly hash: number }[] = [];
   readonly #leaders = new Map<number, MemberId>();
   readonly #entries = new Map<string, KnownEntry>();
   readonly #leaderEnds = new Map<MemberId, { term: number; lastIndex: number }>();
-  /** 'member/term' -> whom it voted for. */
+  /** Maps 'member/term' to the candidate that received the vote. */
   readonly #votes = new Map<string, MemberId>();
 
   constructor(start: number, onCommitted: (entry: Entry) => void) {
@@ -67,7 +68,7 @@ export class RaftSafety {
       assert.fail(`election safety: ${String(id)} and ${String(other)} lead in term ${term}`);
   }
 
-  /** What Election Safety rests on: a member votes once in a term, whatever happens in between. */
+  /** Election Safety depends on each member voting at most once per term, even across restarts. */
   #noteVote(voter: MemberId, term: number, candidate: MemberId): void {
     const key = `${String(voter)}/${term}`;
     const other = this.#votes.get(key);
@@ -78,7 +79,7 @@ export class RaftSafety {
       );
   }
 
-  /** Log Matching: an index and a term name one entry, and by induction everything before it. */
+  /** Log Matching: an index and a term identify one entry and, by induction, all earlier ones. */
   #noteSaved(entries: readonly Entry[]): void {
     let previous: Entry | undefined;
     for (const entry of entries) {
@@ -96,7 +97,7 @@ export class RaftSafety {
     }
   }
 
-  /** State Machine Safety: nobody applies another entry at the same index. */
+  /** State Machine Safety: no two members apply different entries at the same index. */
   #noteApplied(id: MemberId, entry: Entry): void {
     const { index, term } = entry;
     const known = this.#committed[index - this.#start - 1];
@@ -110,7 +111,7 @@ export class RaftSafety {
     }
   }
 
-  /** Leader Completeness: who is elected has every committed entry. */
+  /** Leader Completeness: an elected leader has every committed entry. */
   #checkCompleteness(raft: WatchedRaft, leaderTerm: number): void {
     this.#committed.forEach(({ term }, i) => {
       const index = this.#start + 1 + i;
@@ -121,7 +122,7 @@ export class RaftSafety {
     });
   }
 
-  /** Leader Append-Only: while it leads, its log only grows. */
+  /** Leader Append-Only: a leader's log only grows. */
   #checkAppendOnly({ id, role, term, lastIndex }: WatchedRaft): void {
     if (role !== 'leader') {
       this.#leaderEnds.delete(id);

@@ -1,5 +1,6 @@
-// What the store must hold: the committed log run through the plain model, with the state of every revision kept. What
-// members show (states, reads, watches, acknowledgements) is held against it.
+// The expected contents of the store: the committed log applied to the model, with the state of
+// every revision retained. Member states, reads, watches and acknowledgements are checked against
+// it.
 import assert from 'node:assert/strict';
 import { decodeCommands } from '../../../store/consensus/command.js';
 import type { Command } from '../../../store/state/command.js';
@@ -20,23 +21,25 @@ import { keyValueText } from './kv-model.js';
 
 export interface Logged {
   readonly answer: ModelAnswer;
-  /** Of the store before it. */
+  /** The store's revision before the request. */
   readonly atRevision: number;
-  /** Grows along the log. */
+  /** Increases in log order. */
   readonly sequence: number;
 }
 
 export class Reference {
-  /** Told when the log ends a lease. */
+  /** Called when a lease revocation is committed. */
   onRevoked: (lease: bigint) => void = () => undefined;
   #state = emptyState;
-  /** At [revision]: the state then (its compactRevision is that of the time it was current), and what changed. */
+  /**
+   * The state and the events of each revision. A state's compactRevision is the one in effect while
+   * that state was current.
+   */
   readonly #states: ModelState[] = [emptyState, emptyState];
   readonly #events: (readonly ModelEvent[])[] = [[], []];
-  /** At [index]: the revision after it. */
+  /** The revision after each log index. */
   readonly #revisionAfter: number[] = [];
-  /** Of the requests that tell themselves apart (workload.ts), by tag. */
-  /** Of leases the log has ended: how. */
+  /** The committed revocation of each revoked lease. */
   readonly #ended = new Map<bigint, Logged>();
   #sequence = 0;
   readonly #answers = new Map<string, Logged>();
@@ -56,19 +59,22 @@ export class Reference {
     this.#revisionAfter[entry.index] = this.#state.revision;
   }
 
-  /** A member says that it has applied `index` and is now at `revision`. */
+  /** Checks that a member that has applied `index` is at the expected revision. */
   checkApplied(member: string, index: number, revision: number): void {
     const expected = this.#revisionAfter[index];
     if (expected !== undefined && expected !== revision)
       assert.fail(`${member} is at revision ${revision} after entry ${index}, not at ${expected}`);
   }
 
-  /** What the log made of a request; undefined: it is not in there. */
+  /**
+   * Returns the result of the tagged request (see workload.ts), or undefined if it is not in the
+   * log.
+   */
   answerTo(tag: string): Logged | undefined {
     return this.#answers.get(tag);
   }
 
-  /** Undefined: the log has not ended it. */
+  /** Returns the lease's revocation, or undefined if none was committed. */
   endOf(lease: bigint): Logged | undefined {
     return this.#ended.get(lease);
   }
@@ -83,7 +89,7 @@ export class Reference {
     return (this.#events[revision] ?? []).filter(({ key }) => isInRange(range, key));
   }
 
-  /** What was read at `query.revision` (or, without one, at the revision the answer names) is what was there. */
+  /** Checks a read against the state at `query.revision`, or else at the response's revision. */
   checkRead(what: string, query: RangeQuery, result: RangeResult): void {
     const at =
       query.revision !== undefined && query.revision > 0 ? query.revision : result.revision;
@@ -119,13 +125,13 @@ export class Reference {
   }
 }
 
-/** Undefined: such requests are not told apart. */
+/** Returns the request's unique tag, or undefined for request types that have none. */
 export function requestTag(request: ModelRequest): string | undefined {
   if (request.type === 'txn') return tagOf(request.txn);
   return request.type === 'lease-grant' ? `lease ${String(request.id)}` : undefined;
 }
 
-/** Undefined: nothing a client can see. */
+/** Returns undefined for commands that have no client-visible effect. */
 function requestOf(command: Command): ModelRequest | undefined {
   switch (command.type) {
     case 'txn':

@@ -1,6 +1,6 @@
-// etcd's promises about watches, for one watch against the reference: ordered, unique, reliable (nothing is left out),
-// atomic (a revision comes whole, in one batch), resumable (a watch from N+1 goes on where one that saw N ended), and
-// bookmarkable (a progress mark N comes after everything up to N).
+// Checks one watch against the reference for etcd's watch guarantees: ordered, unique, reliable (no
+// event is dropped), atomic (a revision arrives in one batch), resumable (a watch from N+1
+// continues one that saw N) and bookmarkable (progress notification N follows every event up to N).
 import assert from 'node:assert/strict';
 import type { WatchBatch, WatchEvent, WatchQuery } from '../../../store/kv.js';
 import { keyValueText, toKeyValue, type ModelEvent } from './kv-model.js';
@@ -9,14 +9,14 @@ import type { Reference } from './reference.js';
 export interface WatchRecord {
   readonly name: string;
   readonly query: WatchQuery;
-  /** The first revision it is owed. */
+  /** The first revision that the watch must deliver. */
   readonly startRevision: number;
   readonly batches: readonly WatchBatch[];
-  /** Revision it was told to have been compacted at. */
+  /** The compaction revision reported when the watch was canceled. */
   readonly compactedAt?: number;
 }
 
-/** @param upTo everything up to here must have arrived by now; 0: nothing need have */
+/** @param upTo The revision up to which all events must have arrived, or 0 for none. */
 export function checkWatch(record: WatchRecord, reference: Reference, upTo = 0): void {
   const { name, query, startRevision, batches } = record;
   let position = startRevision - 1;

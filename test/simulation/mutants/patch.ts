@@ -1,20 +1,20 @@
-// How a broken variant is made: methods are replaced for the time of its runs, in this process only.
+// Builds mutants by replacing methods in this process for the duration of their runs.
 import type { NetworkFaults } from '../network.js';
 import type { Focus } from '../run.js';
 
 export interface Mutant {
   readonly name: string;
-  /** Which rule it breaks. */
+  /** The rule that the mutant breaks. */
   readonly how: string;
-  /** The returned function mends it. */
+  /** Installs the mutant and returns a function that restores the original. */
   readonly install: () => () => void;
-  /** The faults under which it shows soonest. */
+  /** The faults that expose the mutant soonest. */
   readonly focus?: Focus;
 }
 
 export const rough: NetworkFaults = { lossRate: 0.2, doubleRate: 0, splitRate: 0.9, usualMs: 10 };
 
-/** Wraps a method; `wrap` gets the original. */
+/** Replaces a method with `wrap(original)` and returns a function that restores it. */
 export function patch<T extends object, K extends keyof T>(
   prototype: T,
   name: K,

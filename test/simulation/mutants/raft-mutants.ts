@@ -1,4 +1,4 @@
-// Broken variants of the core and of what carries out its Readies.
+// Mutants of the Raft core and of the code that processes each Ready.
 import { Leader } from '../../../store/consensus/raft/leader.js';
 import { ReplicatedLog } from '../../../store/consensus/raft/log.js';
 import { Raft } from '../../../store/consensus/raft/raft.js';
@@ -6,7 +6,7 @@ import { Replication } from '../../../store/consensus/raft/replication.js';
 import { RaftLog } from '../../../store/consensus/wal/wal.js';
 import { patch, rough, type Mutant } from './patch.js';
 
-/** The private parts of the core that mutants reach into. */
+/** The private state of the Raft core that mutants access. */
 interface OpenCore {
   readonly core: {
     readonly id: bigint;
@@ -15,7 +15,7 @@ interface OpenCore {
     readonly log: ReplicatedLog;
   };
 }
-// as: private in TypeScript only
+// Safe because `core` is private only at compile time.
 const coreOf = (owner: object): OpenCore['core'] => (owner as OpenCore).core;
 
 function quorum(voters: readonly bigint[], indexOf: (voter: bigint) => number): number {

@@ -1,4 +1,4 @@
-// Broken variants of what clients are served: reads, requests, leases, watches.
+// Mutants of client-facing behavior: reads, proposals, leases and watches.
 import { Leases } from '../../../store/state/leases.js';
 import { WatchHub } from '../../../store/state/watch/watch-hub.js';
 import { Watcher } from '../../../store/state/watch/watcher.js';
@@ -135,7 +135,7 @@ export const serviceMutants: readonly Mutant[] = [
     install: () => {
       const undo: (() => void)[] = [];
       const confirmed = patch(Replica.prototype, 'confirmReadByQuorum', (confirmReadByQuorum) => {
-        // Clients' reads go on as they should.
+        // Client reads stay correct.
         const read = function (this: Replica): Promise<void> {
           return confirmReadByQuorum.call(this);
         };

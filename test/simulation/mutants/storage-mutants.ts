@@ -1,4 +1,4 @@
-// Broken variants of what is on disk: the log, the tables, a snapshot in their place.
+// Mutants of persistence: the WAL, the backend and snapshot installation.
 import type { LogDisk, LogFile } from '../../../store/consensus/wal/disk.js';
 import { RaftLog } from '../../../store/consensus/wal/wal.js';
 import { SimulatedDisk } from '../disk.js';
