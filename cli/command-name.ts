@@ -1,8 +1,8 @@
-// Which command a command line means.
+// Determines which command a command line invokes.
 
 const servers: readonly (string | undefined)[] = ['serve', 'apiserver', 'kube-apiserver', 'etcd'];
 
-/** @returns the command's name, and the words behind it; flags alone mean the default job */
+/** Returns the command name and its arguments. Without a command name, the default is `serve`. */
 export function commandOf(argv: readonly string[]): readonly [string, readonly string[]] {
   const [first = '', ...rest] = argv;
   return first === '' || first.startsWith('-') ? ['serve', argv] : [first, rest];

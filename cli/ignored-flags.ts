@@ -1,9 +1,9 @@
-// Rows for flags of the programs that this one stands in for, and that have no effect here: most are accepted; those that would
-// protect something or are to find something are refused rather than taken and not kept.
+// Definitions for etcd and kube-apiserver flags that frontdesk does not implement. Most are
+// ignored. Flags that affect security or discovery are rejected instead.
 import type { Flag } from '../apiserver/flags/parser/parse.js';
 
-/** `value` as in Flag: what stands for it in --help; '' = a switch. */
-export const unused = (value: string, help = 'accepted and not used'): Flag<string> => ({
+/** Defines an ignored flag. `value` is its placeholder in --help, or '' for a boolean flag. */
+export const unused = (value: string, help = 'Accepted but ignored.'): Flag<string> => ({
   value,
   fallback: undefined,
   help,
@@ -13,7 +13,7 @@ export const unused = (value: string, help = 'accepted and not used'): Flag<stri
 export const refused = (value: string): Flag<string> => ({
   value,
   fallback: undefined,
-  help: 'not implemented: refused unless empty or false',
+  help: 'Not implemented. Any value other than empty or false is an error.',
   // A later empty value must not hide an earlier one that asks for the feature.
   isRepeated: value !== '',
   parse: (text) => {
@@ -23,11 +23,11 @@ export const refused = (value: string): Flag<string> => ({
   },
 });
 
-/** One with a few values, some of which ask for no more than what is done anyway. */
+/** Defines a flag that accepts only the values that match frontdesk's fixed behavior. */
 export const onlyOf = (...accepted: readonly string[]): Flag<string> => ({
   value: 'VALUE',
   fallback: undefined,
-  help: `accepted: ${accepted.join(', ')}; others are not implemented`,
+  help: `Accepted values: ${accepted.join(', ')}. Others are not implemented.`,
   parse: (text) => {
     if (!accepted.includes(text)) throw new Error('not implemented');
     return text;

@@ -1,13 +1,13 @@
 #!/usr/bin/env node
-// Where the program begins. A server starts from the program in one script, which was compiled at an earlier start
-// (cli/process/load-bundle.ts); everything else imports the few modules that it needs.
+// The CLI entry point. Server commands load a single bundle with a V8 code cache
+// (process/load-bundle.ts). Other commands import only the modules that they need.
 import module from 'node:module';
 import { commandOf, isServer } from './command-name.js';
 
 const argv = process.argv.slice(2);
 const { program } = (isServer(argv) ? await compiled() : undefined) ?? (await modules());
 
-// exitCode, not exit(): what is still being written to a pipe gets out.
+// Setting exitCode instead of calling exit() lets pending writes to a pipe finish.
 process.exitCode = await program(argv);
 
 async function compiled() {
@@ -16,7 +16,7 @@ async function compiled() {
 }
 
 async function modules() {
-  // Node 22 and later keep what was compiled at the last start: a quarter of a start's time. Older ones do not have it.
+  // The compile cache of Node.js 22 and later saves a quarter of the startup time.
   const { enableCompileCache } = module as { enableCompileCache?: () => unknown };
   enableCompileCache?.();
   return import('./program.js');

@@ -1,5 +1,5 @@
-// frontdesk's command line: finds the subcommand and imports only that. A failure is one line on stderr
-// and exit code 1; a mistake in the arguments 2.
+// Dispatches the command line and imports only the selected command. An error prints one line on
+// stderr and exits with code 1, or with code 2 for a usage error.
 import { commandOf, isServer } from './command-name.js';
 import { commands } from './command-table.js';
 
@@ -12,7 +12,7 @@ export async function program(argv: readonly string[]): Promise<number> {
   const [name, words] = commandOf(argv);
   if (!isServer(argv)) {
     endWithReader();
-    // Packages' old habits are nothing that who types a command can mend.
+    // CLI users cannot act on the deprecation warnings of dependencies.
     process.noDeprecation = true;
   }
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
@@ -28,7 +28,10 @@ export async function program(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** `frontdesk watch pods | head`: nobody reads on, so the command ends, as one that SIGPIPE ends. The server goes on. */
+/**
+ * Exits as if by SIGPIPE when stdout closes, as in `frontdesk watch pods | head`. Servers do not
+ * use this.
+ */
 function endWithReader(): void {
   process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
     if (code !== 'EPIPE') process.stderr.write(`frontdesk: ${message}\n`);

@@ -20,7 +20,7 @@ export interface Wanted {
 export async function readWanted(command: ClientCommand, argv: readonly string[]): Promise<Wanted> {
   const { flags, words } = parseClientArguments(command, argv);
   const [first = '', ...rest] = words;
-  if (first === '') throw new UsageError(`say what to ${command}: RESOURCE [NAME]`);
+  if (first === '') throw new UsageError(`specify the resource to ${command}: RESOURCE [NAME]`);
   const [word, name, extra] = first.includes('/')
     ? [...splitResourceAndName(first), ...rest]
     : [first, ...rest];
@@ -35,7 +35,7 @@ export async function readWanted(command: ClientCommand, argv: readonly string[]
 
 export type WantedObject = Wanted & { readonly name: string };
 
-/** Like `readWanted`, for commands that require an object name. */
+/** Like `parseResourceArgs`, for commands that require an object name. */
 export async function readWantedObject(
   command: ClientCommand,
   argv: readonly string[],
@@ -43,7 +43,7 @@ export async function readWantedObject(
   const { words } = parseClientArguments(command, argv);
   const [first = '', second = ''] = words;
   if (first === '' || (second === '' && !/\/./.test(first)))
-    throw new UsageError(`say of which object: frontdesk ${command} KIND/NAME`);
+    throw new UsageError(`specify an object: frontdesk ${command} KIND/NAME`);
   const wanted = await readWanted(command, argv);
   return { ...wanted, name: wanted.name ?? '' };
 }

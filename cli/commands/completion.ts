@@ -1,8 +1,8 @@
-// frontdesk completion bash|zsh|fish: a script that completes commands and flags, made from the tables that parse them.
+// `frontdesk completion` generates a shell completion script from the command and flag tables.
 import { UsageError } from '../../apiserver/flags/config.js';
 import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
 
-/** What is asked of a command (cli/command-table.ts). */
+/** The part of a `Command` that completion needs. */
 interface Completable {
   readonly does: string;
   readonly flags: () => Promise<FlagTable>;
@@ -30,7 +30,7 @@ export async function completion(
   const [shell = '', extra] = argv;
   const write = Object.hasOwn(writers, shell) ? writers[shell] : undefined;
   if (write === undefined || extra !== undefined)
-    throw new UsageError(`say which shell: ${Object.keys(writers).join(', ')}`);
+    throw new UsageError(`specify a shell: ${Object.keys(writers).join(', ')}`);
   const rows = Object.entries(commands).map(async ([name, { does, verbs, flags }]) => ({
     name,
     does,
@@ -41,7 +41,7 @@ export async function completion(
   return 0;
 }
 
-/** A flag with a value is completed with `=`, after which bash offers files. */
+/** A flag that takes a value completes with `=`, after which bash offers file names. */
 const flagWords = (flags: FlagTable): string =>
   Object.entries(flags)
     .map(([name, { value }]) => `--${name}${value === '' ? '' : '='}`)

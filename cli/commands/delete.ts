@@ -1,7 +1,13 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
 import { ApiClient, ServerError } from '../client/api-client.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
-import { dryRunSuffixes, loadManifests, nameOf, namespaceOf, reportError } from '../client/manifests.js';
+import {
+  dryRunSuffixes,
+  loadManifests,
+  nameOf,
+  namespaceOf,
+  reportError,
+} from '../client/manifests.js';
 import {
   checkName,
   pathOf,
@@ -81,7 +87,7 @@ type ResourceAndName = readonly [resource: string, name: string];
 function parseNames(words: readonly string[]): ResourceAndName[] {
   const [first = '', ...names] = words;
   if (first.includes('/')) return words.map(splitResourceAndName);
-  if (names.length === 0) throw new UsageError('say what to delete: RESOURCE NAME, or -f FILE');
+  if (names.length === 0) throw new UsageError('specify what to delete: RESOURCE NAME, or -f FILE');
   for (const name of names) checkName(name);
   return names.map((name) => [first, name]);
 }

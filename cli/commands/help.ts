@@ -1,21 +1,18 @@
-// frontdesk help: first what people do, then the commands; `help COMMAND` shows one command with its flags in groups.
+// `frontdesk help` lists common tasks and all commands. `help COMMAND` lists one command's flags.
 import { didYouMean } from '../../apiserver/flags/parser/suggest.js';
 import { describeFlags, describeGroups } from '../../apiserver/flags/parser/help.js';
 import { commands, type Command } from '../command-table.js';
 
-/** What five readers of six come for. */
+/** The most common tasks, as pairs of command line and description. */
 const deeds: readonly (readonly [string, string])[] = [
-  ['frontdesk', 'start a server; its data is kept in ./frontdesk-data'],
-  [
-    'frontdesk serve --in-memory --secure-port=0',
-    'a server for a test: any free port, nothing kept',
-  ],
-  ['frontdesk apply -f FILE', 'create or change objects (kubectl works as well)'],
-  ['frontdesk get pods -A', 'show objects; -w follows them'],
-  ['frontdesk inspect --watch', 'see what each command changes in the store'],
+  ['frontdesk', 'Start a server with its data in ./frontdesk-data.'],
+  ['frontdesk serve --in-memory --secure-port=0', 'Start an in-memory test server on a free port.'],
+  ['frontdesk apply -f FILE', 'Create or update objects (kubectl works too).'],
+  ['frontdesk get pods -A', 'List objects, and watch them with -w.'],
+  ['frontdesk inspect --watch', 'Stream every change in the store.'],
 ];
 
-/** Longer lines are hard to read, and a pipe has no width. */
+/** Longer lines are hard to read. This is also the width used when stdout is not a terminal. */
 const widthMax = 100;
 
 function widthHere(): number {
@@ -23,7 +20,7 @@ function widthHere(): number {
   return isTTY ? Math.min(columnsOfTerminal, widthMax) : widthMax;
 }
 
-/** The exit code. */
+/** Prints the overview or one command's help, and resolves to the exit code. */
 export async function help(name: string | undefined): Promise<number> {
   const command = name === undefined ? undefined : commandOf(name);
   if (name !== undefined && command === undefined) {
@@ -53,7 +50,7 @@ function overview(): string {
   ].join('\n');
 }
 
-/** What `frontdesk help NAME` says. */
+/** Returns the text of `frontdesk help NAME`. */
 export async function describeCommand(
   name: string,
   command: Command,

@@ -1,4 +1,4 @@
-// What /inspect/v1/keys answers, and how keys and values are shown.
+// The response format of /inspect/v1/keys, and the formatting of keys and values for output.
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import type { ClientArguments } from '../client/flags.js';
@@ -23,7 +23,9 @@ export interface ShownKey {
 
 type Flags = ClientArguments['flags'];
 
-/** What the flags leave of a key: the value without managedFields, which is mostly noise, or no value at all. */
+/**
+ * Applies --keys-only and --show-managed-fields. By default, managedFields are omitted as noise.
+ */
 export function shownPart(shown: ShownKey, flags: Flags): ShownKey {
   if (flags['keys-only'] === true) {
     const withoutValue = Object.entries(shown).filter(([name]) => !/^(?:value|bytes)$/.test(name));
@@ -41,7 +43,9 @@ export function withoutManagedFields(value: unknown): unknown {
   return { ...value, metadata: Object.fromEntries(kept) };
 }
 
-/** Two lines: the key with its revisions, then the value, on a terminal as much of it as fits. */
+/**
+ * Formats a key and its revisions on one line, and its value on a second that fits the terminal.
+ */
 export function describeKey(shown: ShownKey): string {
   const { key, createRevision, modRevision, version, value, bytes } = shown;
   const revisions =
@@ -55,25 +59,25 @@ export function describeKey(shown: ShownKey): string {
   return `${printable(key + revisions + formats.join(''))}\n${text === undefined ? '' : `  ${fitted(text, 2)}\n`}`;
 }
 
-/** Characters that the terminal's line has left behind `used` ones; a pipe takes all. */
+/** Returns the terminal columns left after `used`, or Infinity if stdout is not a terminal. */
 export function roomBehind(used: number): number {
   const { isTTY, columns } = process.stdout;
   return isTTY ? Math.max(columns - used, 0) : Infinity;
 }
 
-/** One line, whatever is in the text. */
+/** Escapes control characters and truncates the text to the rest of the terminal line. */
 export function fitted(found: string, used: number): string {
   const text = printable(found);
   const left = roomBehind(used);
   return text.length <= left ? text : `${text.slice(0, Math.max(left - 1, 0))}…`;
 }
 
-/** For `-o json` and `-o yaml`. `sortKeys`: as kubectl prints YAML. */
+/** Formats a value for `-o json` or `-o yaml`. `sortKeys` orders YAML keys as kubectl does. */
 export function textOf(value: unknown, form: string, sortKeys = false): string {
   const json = toJson(value);
   return form === 'json' ? `${stringifyJson(json, 2)}\n` : stringifyYaml(json, { sortKeys });
 }
 
-/** One of many: what streams is one document after the other. */
+/** Formats a value as one document of a JSON or YAML stream. */
 export const documentOf = (value: unknown, form: string): string =>
   `${form === 'json' ? '' : '---\n'}${textOf(value, form)}`;

@@ -1,10 +1,17 @@
-// frontdesk inspect --watch: one line a change: time, revision, what happened, the key, and which fields went from what to
-// what. On a terminal the line is cut to its width and coloured.
+// `frontdesk inspect --watch` prints one line per change: time, revision, verb, key and changed
+// fields. On a terminal, the line is colored and truncated to the terminal's width.
 import type { ApiClient } from '../client/api-client.js';
 import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.js';
 import type { ClientArguments } from '../client/flags.js';
 import { describeField } from '../output/field-diff.js';
-import { documentOf, endpoint, fitted, roomBehind, shownPart, type ShownKey } from './inspect-format.js';
+import {
+  documentOf,
+  endpoint,
+  fitted,
+  roomBehind,
+  shownPart,
+  type ShownKey,
+} from './inspect-format.js';
 import { paint } from '../output/colors.js';
 import { printable } from '../output/sanitize.js';
 import { parseOwnJson } from '../../apiserver/apimachinery/json/json.js';
@@ -29,7 +36,8 @@ export async function followChanges(
 ): Promise<void> {
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
   for await (const line of client.lines({ path: `${endpoint}?${query.toString()}` })) {
-    const change = parseOwnJson(line) as Change | { message: string }; // as: our own endpoint's lines
+    // Safe because our own endpoint produces these lines.
+    const change = parseOwnJson(line) as Change | { message: string };
     if ('message' in change) throw new Error(change.message);
     const kv = shownPart(change.kv, flags);
     if (flags.output !== undefined && flags['keys-only'] !== true) {
@@ -60,16 +68,19 @@ function verbOf({ type, kv }: Change): Verb {
   return kv.version === 1 ? 'create' : 'update';
 }
 
-/** With whole paths if `room` characters hold them, else with their last members: old and new value matter more. */
+/**
+ * Lists the changed fields. If they exceed `maxWidth`, paths are cut to their last segment, because
+ * the old and new values matter more.
+ */
 export function describeFields(before: ShownKey | undefined, kv: ShownKey, room: number): string {
-  if (before === undefined) return '(what it was before is compacted)';
+  if (before === undefined) return '(previous value is compacted)';
   if (kv.value === undefined || before.value === undefined) return '(not JSON)';
   const changed = changedFields(before.value, kv.value, fieldsMax + 2);
   // The annotation that apply maintains repeats the other changes.
   const others = changed.filter(({ path }) => !path.includes('/last-applied-configuration'));
   const fields = others.length > 0 ? others : changed;
   if (fields.length === 0) return '(no field changed)';
-  // What the user changed comes first; the generation only counts it.
+  // metadata.generation goes last, because it only reflects the other changes.
   const isCount = ({ path }: ChangedField): boolean => path === 'metadata.generation';
   const ordered = [...fields.filter((field) => !isCount(field)), ...fields.filter(isCount)];
   const rest = fields.length > fieldsMax ? ', …' : '';
@@ -80,5 +91,5 @@ export function describeFields(before: ShownKey | undefined, kv: ShownKey, room:
   return `${brief.join(', ')}${rest}`;
 }
 
-/** `spec.containers[main].image` -> `….image` */
+/** Shortens `spec.containers[main].image` to `….image`. */
 const lastOf = (path: string): string => path.replace(/^.+?(\.[\w-]+|\[[^\]]*\])$/, '…$1');

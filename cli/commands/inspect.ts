@@ -39,7 +39,7 @@ async function showSummary(client: ApiClient): Promise<void> {
 async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promise<void> {
   const query = new URLSearchParams({ prefix, limit: String(flags.limit ?? '') });
   const answer = await client.json({ path: `${endpoint}?${query.toString()}` });
-  // as: our own endpoint's answer
+  // Safe because this is the response of our own endpoint.
   const { revision, count, keys } = answer as {
     revision: number;
     count: number;
@@ -60,7 +60,7 @@ async function showKeys(client: ApiClient, prefix: string, flags: Flags): Promis
 async function showHistory(client: ApiClient, key: string, flags: Flags): Promise<void> {
   const query = new URLSearchParams({ history: key });
   const answer = await client.json({ path: `${endpoint}?${query.toString()}` });
-  // as: our own endpoint's answer
+  // Safe because this is the response of our own endpoint.
   const { revision, compactRevision, events } = answer as {
     revision: number;
     compactRevision: number;
@@ -77,11 +77,13 @@ async function showHistory(client: ApiClient, key: string, flags: Flags): Promis
   const name = printable(key);
   if (events.length === 0 && compactRevision === 0)
     throw new Error(
-      `there was never a key ${name}; frontdesk inspect --keys-only lists those there are`,
+      `no history for key ${name}; frontdesk inspect --keys-only lists the existing keys`,
     );
   process.stdout.write(`# ${name} at revision ${revision}; compacted up to ${compactRevision}\n`);
   if (events.length === 0)
-    process.stdout.write(`no change since; frontdesk inspect ${name} shows what is there\n`);
+    process.stdout.write(
+      `no changes since the compaction; frontdesk inspect ${name} shows the current value\n`,
+    );
   for (const event of shown) {
     const value = 'kv' in event ? describeKey(event.kv) : '';
     process.stdout.write(`${event.type} at revision ${event.revision}\n${value}`);

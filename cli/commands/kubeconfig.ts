@@ -46,7 +46,7 @@ async function readAdminKubeconfig(flags: Values): Promise<string> {
   const path = namedKubeconfig(flags) ?? join('frontdesk-data', 'kubeconfig');
   if (flags.kubeconfig !== undefined) return decodeText(await readFile(path));
   return readFile(path, 'utf8').catch((cause: unknown) => {
-    const advice = 'name the data folder of a server with --data-dir';
+    const advice = 'specify the server data directory with --data-dir';
     throw new Error(`cannot read ${path}; ${advice}`, { cause });
   });
 }
@@ -55,7 +55,7 @@ async function readAdminKubeconfig(flags: Values): Promise<string> {
 async function userOf(flags: Values): Promise<User | undefined> {
   const { token, 'client-certificate': file, namespace, server } = flags;
   if (token !== undefined && file !== undefined)
-    throw new UsageError('--token and --client-certificate exclude each other');
+    throw new UsageError('--token and --client-certificate are mutually exclusive');
   if (token !== undefined) return { token };
   if (file !== undefined) return { 'client-certificate-data': await certificatesIn(file) };
   if (namespace !== undefined || server !== undefined)

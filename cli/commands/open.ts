@@ -72,7 +72,7 @@ export async function open(argv: readonly string[]): Promise<number> {
   return 0;
 }
 
-/** The client has already been told about a value that cannot be decoded. */
+/** Skips values that cannot be decoded, because the client already receives that error. */
 const log: Log = (message, fields, error) => {
   if (!(error instanceof UnreadableValue)) logLine(message, fields, error);
 };

@@ -1,5 +1,6 @@
-// frontdesk serve: starts the server, says so in one line, and stops cleanly when told to. What must not be survived (a
-// failed disk, a broken invariant, an error nobody caught) ends the process with a line in the log and exit code 1.
+// `frontdesk serve` starts the server, prints the readiness line and shuts down gracefully on a
+// signal. A fatal error (disk failure, broken invariant, uncaught exception) is logged and exits
+// with code 1.
 import { parseFlags, type Config, type ProcessConfig } from '../../apiserver/flags/config.js';
 import { startServer, type RunningServer } from '../../apiserver/server/server.js';
 import { loadLateModules } from '../../apiserver/server/serving/preload-modules.js';
@@ -35,7 +36,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   const told = untilTold(config.exitWith).then(() => {
     stopping.abort();
   });
-  // Who started this process with a channel to it may look into it; so may who sees the page.
+  // Fault injection is available to a parent with an IPC channel and to a console with control.
   const isLookedInto = config.console?.mayControl === true || process.connected;
   const obstacles = isLookedInto ? new Obstacles(systemClock) : undefined;
   const starting = startServer(config, stopping.signal, { log: logLine, tellCluster, obstacles });
@@ -45,7 +46,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
     logLine(removedMessage);
     return undefined;
   });
-  // Told while it waited for a quorum of its cluster, by its user or by the others.
+  // A signal arrived, or the member was removed, while the server was waiting for a quorum.
   if (server === undefined) return 0;
   watchTurns(systemClock, ({ heldMs, cpuMs }) => {
     const requests = server.requestsSince(systemClock.monotonic() - heldMs);
@@ -67,7 +68,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   ]);
   await stopInTime(async () => {
     await server.stop();
-    // A collector that does not answer holds nobody up.
+    // An unresponsive trace collector must not delay shutdown.
     await Promise.race([spans?.close(), pause(systemClock, lastSpansMaxMs)]);
   });
   return 0;
@@ -81,7 +82,7 @@ async function sendSpans({ recorded }: RunningServer, config: TracingConfig): Pr
   return exportSpans({ recorded, config, random: Math.random, tellFailure });
 }
 
-/** Nothing is closed in order: after a failed write the less is done the better. */
+/** Exits without cleanup, because further I/O after a failed write could do more damage. */
 function end(message: LogMessage, fields: LogFields, error: unknown): never {
   logLine(message, fields, error);
   process.exit(1);
@@ -94,7 +95,7 @@ const readyText = {
       ? '\n'
       : ` kubeconfig ${kubeconfigPath}\n  export KUBECONFIG=${shellWord(kubeconfigPath)}\n`) +
     (page === undefined ? '' : `  see inside: ${page}\n`),
-  /** A contract with other languages' tests (docs/testing.md): members may be added, none goes. */
+  /** Test harnesses parse this line (docs/testing.md). Fields may be added but never removed. */
   json: ({ url, kubeconfigPath }: RunningServer, page?: string) =>
     `${JSON.stringify({ url, kubeconfig: kubeconfigPath, pid: process.pid, console: page })}\n`,
 };

@@ -1,6 +1,17 @@
-// Flags of `frontdesk snapshot`, named as etcdctl's (save) and etcdutl's (status, restore). save also reads ETCDCTL_*.
-import { parseArguments, type FlagValues, type Parsed } from '../../apiserver/flags/parser/parse.js';
-import { boolean, integerIn, list, nonEmpty, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
+// Flags of `frontdesk snapshot`. The names match etcdctl (save) and etcdutl (status, restore), and
+// `save` also reads ETCDCTL_* variables.
+import {
+  parseArguments,
+  type FlagValues,
+  type Parsed,
+} from '../../apiserver/flags/parser/parse.js';
+import {
+  boolean,
+  integerIn,
+  list,
+  nonEmpty,
+  oneOf,
+} from '../../apiserver/flags/parser/value-parsers.js';
 import { initialCluster, someUrls } from '../../apiserver/flags/parser/url-parsers.js';
 
 const saveFlags = {
@@ -105,5 +116,5 @@ export const parseRestoreArguments = (argv: readonly string[]): Parsed<typeof re
 
 export const flagsOfVerbs = { save: saveFlags, status: statusFlags, restore: restoreFlags };
 
-/** Of all three: a flag means the same in each that has it. */
+/** The flags of all three subcommands. A flag has the same meaning wherever it appears. */
 export const snapshotFlags = { ...saveFlags, ...statusFlags, ...restoreFlags };

@@ -1,4 +1,4 @@
-// A backup's figures in etcdutl's four forms.
+// Formats a snapshot's status in etcdutl's four output formats.
 import type { BackupStatus } from '../../store/index.js';
 
 export type StatusForm = 'simple' | 'table' | 'json' | 'fields';
@@ -52,7 +52,7 @@ function table(headings: readonly string[], cells: readonly string[]): string {
 
 const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;
 
-/** Of 1000; one digit behind the point below 10: `6.6 MB`, `25 kB`. */
+/** Formats a size in SI units, with one decimal below 10: `6.6 MB`, `25 kB`. */
 export function sizeText(bytes: number): string {
   if (bytes < 10) return `${bytes} B`;
   const power = Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));

@@ -1,4 +1,5 @@
-// frontdesk snapshot save|status|restore: etcdctl's and etcdutl's commands, flags and answers, for their files and ours.
+// `frontdesk snapshot save|status|restore`, compatible with the commands, flags, output and files
+// of etcdctl and etcdutl.
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UsageError } from '../../apiserver/flags/config.js';
@@ -36,8 +37,10 @@ async function save(argv: readonly string[]): Promise<void> {
   const path = fileOf(words, 'save');
   const [endpoint, ...others] = flags.endpoints ?? [];
   if (endpoint === undefined || others.length > 0)
-    throw new UsageError('a snapshot is taken from one server: give one of --endpoints');
-  if (!existsSync(dirname(path))) throw new Error(`there is no folder ${dirname(path)}`);
+    throw new UsageError(
+      'a snapshot is taken from one server: specify exactly one URL in --endpoints',
+    );
+  if (!existsSync(dirname(path))) throw new Error(`no such directory: ${dirname(path)}`);
   const tls = tlsOf(flags);
   const user = userOf(flags);
   const options = { endpoints: [endpoint], ...(tls && { tls }), ...(user && { user }) };
@@ -60,9 +63,9 @@ async function restore(argv: readonly string[]): Promise<void> {
   const file = fileOf(words, 'restore');
   const bumpRevision = must(flags, 'bump-revision');
   if (bumpRevision > 0 !== (flags['mark-compacted'] === true))
-    throw new UsageError('--bump-revision and --mark-compacted go together');
+    throw new UsageError('--bump-revision and --mark-compacted must be used together');
   const name = must(flags, 'name');
-  // As etcdutl: named after the member, in its folder's name too.
+  // As in etcdutl, the default data directory is named after the member.
   const dataDir = flags['data-dir'] ?? `${name}.etcd`;
   const found = await restoreBackup({
     file,
@@ -75,7 +78,7 @@ async function restore(argv: readonly string[]): Promise<void> {
   });
   const { revision, members, unknownBuckets } = found;
   for (const bucket of unknownBuckets)
-    process.stderr.write(`left out: bucket ${bucket}, which etcd 3.6 does not have\n`);
+    process.stderr.write(`skipped bucket ${bucket}, which etcd 3.6 does not have\n`);
   const ids = `member ${found.memberId.toString(16)} of cluster ${found.clusterId.toString(16)}`;
   const count = members.length === 1 ? '1 member' : `${members.length} members`;
   process.stdout.write(`Restored revision ${revision} into ${dataDir}: ${ids}, ${count}\n`);
@@ -88,7 +91,7 @@ function fileOf(words: readonly string[], verb: string): string {
   return file;
 }
 
-/** The member's own URLs must be those that the others will look for it at. */
+/** Returns --initial-cluster, after checking that it lists this member's advertised peer URLs. */
 function clusterOf(flags: RestoreFlags, name: string): readonly NamedPeer[] {
   const cluster = must(flags, 'initial-cluster');
   const own = must(flags, 'initial-advertise-peer-urls');
@@ -105,7 +108,7 @@ function clusterOf(flags: RestoreFlags, name: string): readonly NamedPeer[] {
 function tlsOf(flags: SaveFlags): { ca?: Buffer; cert?: Buffer; key?: Buffer } | undefined {
   const { cacert, cert, key } = flags;
   if ((cert === undefined) !== (key === undefined))
-    throw new UsageError('--cert and --key go together');
+    throw new UsageError('--cert and --key must be used together');
   if (cacert === undefined && cert === undefined) return undefined;
   return {
     ...(cacert !== undefined && { ca: readFileSync(cacert) }),
@@ -114,7 +117,7 @@ function tlsOf(flags: SaveFlags): { ca?: Buffer; cert?: Buffer; key?: Buffer } |
   };
 }
 
-/** `name:password`, or the password in its own flag. */
+/** Accepts `--user name:password`, or `--user name` with --password. */
 function userOf({ user, password }: SaveFlags): { name: string; password: string } | undefined {
   if (user === undefined) {
     if (password !== undefined) throw new UsageError('--password needs --user');
@@ -122,6 +125,6 @@ function userOf({ user, password }: SaveFlags): { name: string; password: string
   }
   if (password !== undefined) return { name: user, password };
   const colon = user.indexOf(':');
-  if (colon < 0) throw new UsageError('--user NAME:PASSWORD, or --password beside it');
+  if (colon < 0) throw new UsageError('missing password: use --user NAME:PASSWORD or --password');
   return { name: user.slice(0, colon), password: user.slice(colon + 1) };
 }

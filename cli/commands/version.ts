@@ -1,4 +1,4 @@
-// frontdesk version: this program's version and the Kubernetes API version it serves.
+// `frontdesk version` prints the package version and the Kubernetes API version that it serves.
 import { readFileSync } from 'node:fs';
 import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
 import { packagePath } from '../../apiserver/paths.js';

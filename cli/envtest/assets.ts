@@ -1,5 +1,6 @@
-// frontdesk envtest-assets: a folder with the three programs that Go's envtest starts. kube-apiserver and etcd are scripts that run
-// this program; so `KUBEBUILDER_ASSETS=$(frontdesk envtest-assets) go test ./...` is all that a suite needs.
+// `frontdesk envtest-assets` writes the three executables that Go's envtest starts. kube-apiserver
+// and etcd are wrapper scripts for frontdesk, so a suite only needs `KUBEBUILDER_ASSETS=$(frontdesk
+// envtest-assets) go test ./...`.
 import { createHash } from 'node:crypto';
 import { chmod, readFile, realpath, rename, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -13,19 +14,22 @@ import { packageVersion } from '../commands/version.js';
 import { findKubectl } from './kubectl.js';
 import { startNode } from './start-node.js';
 
-/** Envtest asks both for --help before each start: the scripts know it, which saves two starts of this program. */
+/**
+ * envtest runs both with --help before each start. The scripts embed the help text, which saves two
+ * Node.js startups.
+ */
 const programs = ['kube-apiserver', 'etcd'];
 
 export async function envtestAssets(argv: readonly string[]): Promise<number> {
   const { words } = parseArguments({}, argv);
   const [given, ...more] = words;
   if (more.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(more[0])}`);
-  // envtest looks for files that end in .exe there.
+  // On Windows, envtest looks for .exe files.
   if (process.platform === 'win32') throw new Error('envtest cannot start scripts on Windows');
   const program = await realpath(process.argv[1] ?? '');
   const folder = resolve(given ?? join(cacheFolder(), 'frontdesk', 'envtest', ownName(program)));
   makeFolder(folder, 0o777);
-  // What was compiled at the first start is kept there.
+  // The compile cache lives next to the scripts and is filled by the first start.
   const compiled = `export NODE_COMPILE_CACHE=${shellWord(join(folder, 'compiled'))}`;
   await Promise.all([
     ...Object.entries(commands)
@@ -42,7 +46,10 @@ export async function envtestAssets(argv: readonly string[]): Promise<number> {
   return 0;
 }
 
-/** Two installations have a folder each: what starts one of them would otherwise start the other a moment later. */
+/**
+ * Names a directory per installation, so that two installations do not overwrite each other's
+ * scripts.
+ */
 function ownName(program: string): string {
   const digest = createHash('sha256').update(`${process.execPath} ${program}`).digest('hex');
   return `${packageVersion()}-${digest.slice(0, 8)}`;
@@ -56,22 +63,21 @@ function cacheFolder(): string {
     : join(homedir(), '.cache');
 }
 
-/** That of the machine keeps its place: it is started from there. */
+/** Writes a wrapper for the installed kubectl, which runs from its original location. */
 async function keepKubectl(folder: string): Promise<void> {
   const path = join(folder, 'kubectl');
   const found = await findKubectl(folder);
   if (found === undefined) {
-    const missing =
-      'kubectl: this machine has none; install it, then run: frontdesk envtest-assets';
+    const missing = 'kubectl: not found; install it, then run: frontdesk envtest-assets';
     await keepScript(path, `echo '${missing}' >&2\nexit 127`);
   } else await keepScript(path, `exec ${shellWord(found)} "$@"`);
 }
 
-/** What is right stays as it is: the folder may be one that cannot be written any more. */
+/** Leaves an up-to-date script untouched, because the directory may have become read-only. */
 async function keepScript(path: string, command: string): Promise<void> {
   const text = `#!/bin/sh\n# Written by frontdesk envtest-assets.\n${command}\n`;
   if ((await readFile(path, 'utf8').catch(() => '')) === text) return;
-  // Several test runs may begin at once: each writes its own, the last rename wins.
+  // Concurrent test runs each write their own temporary file, and the last rename wins.
   const draft = `${path}.${process.pid}`;
   await writeFile(draft, text);
   await chmod(draft, 0o755);

@@ -1,22 +1,28 @@
-// The lines of a script that start Node. Node reads all certificate authorities that it trusts at its first use of TLS, and those of
-// NODE_EXTRA_CA_CERTS before anything else: up to a third of a control plane's start, which hardly ever needs one. Where the system
-// keeps them by their names (Debian, Ubuntu, Alpine), OpenSSL is told to look there for the one it needs.
+// Generates the shell commands that start Node.js for envtest.
+//
+// Node.js loads all trusted CAs on its first use of TLS, and NODE_EXTRA_CA_CERTS at startup. That
+// takes up to a third of a control plane's startup, which rarely needs any of them. Where the
+// system has a hashed certificate directory (Debian, Ubuntu, Alpine), OpenSSL is configured to look
+// CAs up there on demand.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord } from '../../apiserver/apimachinery/shell-quote.js';
 
 const systemFolder = '/etc/ssl/certs';
 
-/** Nearly all that a start makes stays: in the room that V8 begins with it is collected a dozen times, for 100 ms. */
+/**
+ * Most startup allocations survive. With V8's default young generation, they cause a dozen garbage
+ * collections that take 100 ms.
+ */
 const roomForStart = '--min-semi-space-size=16';
 
-/** The script's own arguments follow `words`. `folder`: of the system's authorities. */
+/** The script's own arguments are appended to `args`. `certDir` is the system's CA directory. */
 export function startNode(words: readonly string[], folder = systemFolder): string {
   const node = `${shellWord(process.execPath)} ${roomForStart}`;
   const rest = `${words.map(shellWord).join(' ')} "$@"`;
   const bundle = join(folder, 'ca-certificates.crt');
   if (!hasAllByName(folder, bundle)) return `exec ${node} ${rest}`;
-  // Who names a file of his own, or tells Node whom to trust, is started as he says.
+  // A CA file or CA option that the user has configured takes precedence.
   return `bundle=${shellWord(bundle)}
 if [ "\${NODE_EXTRA_CA_CERTS:-$bundle}" = "$bundle" ] && [ "\${SSL_CERT_FILE:-$bundle}" = "$bundle" ] &&
   [ "\${NODE_OPTIONS#*-ca}" = "$NODE_OPTIONS" ]; then
@@ -27,7 +33,10 @@ fi
 exec ${node} ${rest}`;
 }
 
-/** update-ca-certificates writes both alike; in containers people add to the one file by hand. */
+/**
+ * Whether every CA in the bundle also has a hashed file. update-ca-certificates keeps the two in
+ * sync, but container images often append to the bundle directly.
+ */
 function hasAllByName(folder: string, bundle: string): boolean {
   try {
     const names = readdirSync(folder).filter((name) => /^[0-9a-f]{8}\.\d+$/.test(name));
@@ -35,7 +44,7 @@ function hasAllByName(folder: string, bundle: string): boolean {
     const all = certificatesIn(bundle);
     return all.length > 0 && all.every((certificate) => named.has(certificate));
   } catch {
-    // Another system.
+    // This system has no such directory or bundle.
     return false;
   }
 }

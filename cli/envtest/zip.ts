@@ -1,4 +1,4 @@
-// Reads one entry of a zip archive (APPNOTE 4.3): end record, central directory, stored or deflated data.
+// Reads one stored or deflated entry of a zip archive through its central directory (APPNOTE 4.3).
 import { open } from 'node:fs/promises';
 import { inflateRawSync } from 'node:zlib';
 
@@ -19,7 +19,7 @@ export async function readZipEntry(archive: string, name: string): Promise<Buffe
     const tail = await read(Math.max(0, size - 65_557), Math.min(size, 65_557));
     const end = tail.lastIndexOf(Uint8Array.of(0x50, 0x4b, 0x05, 0x06));
     if (end < 0 || tail.readUInt32LE(end) !== endSignature || tail.length < end + endBytes) {
-      throw new Error(`${archive} is no zip archive`);
+      throw new Error(`${archive} is not a zip archive`);
     }
     const directory = await read(tail.readUInt32LE(end + 16), tail.readUInt32LE(end + 12));
     const entry = findEntry(directory, name);

@@ -1,8 +1,12 @@
-// How etcd reads its flags: `-name` or `--name`, ETCD_NAME in the environment, or all of them from a YAML file, which then
-// counts alone. Everything ends up as words `--name=text` for one parser.
+// Reads flags as etcd does: from `-name` or `--name`, from ETCD_NAME variables, or from a YAML file
+// that replaces both. Command line and file are normalized to `--name` arguments for one parser.
 import { readFileSync } from 'node:fs';
 import { UsageError, variableOf } from '../../apiserver/flags/parser/parse.js';
-import { isJsonObject, type Json, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 import { parseYamlDocument } from '../../apiserver/apimachinery/yaml/yaml.js';
 import { currentName } from './unsupported-flags.js';
@@ -11,7 +15,9 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 export const envPrefix = 'ETCD_';
 
-/** Go's flags take one dash or two; 3.5's names are turned into today's. */
+/**
+ * Accepts one or two dashes, as Go's flag package does, and maps etcd 3.5 names to current ones.
+ */
 export function normalWords(argv: readonly string[]): string[] {
   return argv.map((word) => {
     const [, name, rest = ''] = /^--?([a-z][a-z0-9-]*)(=.*)?$/s.exec(word) ?? [];
@@ -19,7 +25,7 @@ export function normalWords(argv: readonly string[]): string[] {
   });
 }
 
-/** Empty variables do not count. */
+/** Returns the non-empty ETCD_* variables under their current names. */
 export function ownVariables(env: Environment): Record<string, string> {
   const own: Record<string, string> = {};
   for (const [variable, text] of Object.entries(env)) {
@@ -30,10 +36,10 @@ export function ownVariables(env: Environment): Record<string, string> {
   return own;
 }
 
-/** etcd's own, which are no flags. */
+/** Variables that etcd recognizes but that are not flags. */
 const specialVariables = new Set(['ETCD_UNSUPPORTED_ARCH', 'ETCD_VERSION']);
 
-/** Variables that look like flags and are none. */
+/** Returns the ETCD_* variables that match no flag. */
 export function unknownVariables(env: Environment, flags: readonly string[]): string[] {
   const known = new Set(flags.map((name) => variableOf(name, envPrefix)));
   return Object.keys(ownVariables(env)).filter(
@@ -41,7 +47,7 @@ export function unknownVariables(env: Environment, flags: readonly string[]): st
   );
 }
 
-/** Keys below these name flags by another name. */
+/** Maps the keys of the config file's nested sections to flag names. */
 const sections: Readonly<Record<string, (key: string) => string>> = {
   'client-transport-security': (key) =>
     ({ 'allowed-hostname': 'client-cert-allowed-hostname' })[key] ?? key,
@@ -53,8 +59,8 @@ const sections: Readonly<Record<string, (key: string) => string>> = {
 };
 
 /**
- * The file as command line words. Numbers are nanoseconds where the flag is a duration (`isDuration`), as etcd reads
- * them. Keys that are no flags are left out, as etcd does, and named in `unknown`.
+ * Converts a config file to command line arguments. As in etcd, a numeric duration is in
+ * nanoseconds, and keys that are not flags are ignored. Those keys are returned in `unknown`.
  */
 export function wordsOfFile(
   path: string,

@@ -1,4 +1,4 @@
-// A cluster's life as etcd logs it; where etcd has no such line, in plain words.
+// Maps cluster events to etcd's log lines. Events that etcd does not log use our own message.
 import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
 import type { ClusterEvent, ClusterIdentity, MemberInfo } from '../../store/index.js';
 import type { LogFields } from './log.js';

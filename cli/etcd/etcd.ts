@@ -1,5 +1,5 @@
-// frontdesk etcd: the store alone, in etcd's clothes: its flags, its readiness line, its exit codes. A script named `etcd`
-// that runs `frontdesk etcd "$@"` passes for etcd with harnesses that start one.
+// `frontdesk etcd` runs only the store, with etcd's flags, readiness line and exit codes. A script
+// named `etcd` that runs `frontdesk etcd "$@"` can replace etcd in test harnesses.
 import { join } from 'node:path';
 import { UsageError } from '../../apiserver/flags/parser/parse.js';
 import { memberOptions } from '../../apiserver/flags/member-options.js';
@@ -47,7 +47,9 @@ export async function etcd(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** etcd says what is wrong with its flags in a log line; 2 for one it cannot read, 1 for those that do not fit. */
+/**
+ * Logs a flag error as etcd does. Returns exit code 2 for a parse error and 1 for invalid settings.
+ */
 function refuse(error: unknown): number {
   if (!(error instanceof UsageError)) throw error;
   const log = new EtcdLog(plainLog, () => systemClock.now());
@@ -59,7 +61,7 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
   endOnSurprise(
     (error, origin) => endFatally(log, 'unexpected failure', error, { origin }),
     (warning) => {
-      log.write('warn', caller, 'warning of the runtime', { error: wordsOf(warning) });
+      log.write('warn', caller, 'Node.js runtime warning', { error: wordsOf(warning) });
     },
   );
   for (const { message, fields } of settings.warnings) log.write('warn', caller, message, fields);
@@ -86,7 +88,7 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
   }
   watchTurns(systemClock, ({ heldMs, cpuMs }) => {
     const figures = { took: `${heldMs.toFixed()}ms`, cpu: `${cpuMs.toFixed()}ms` };
-    log.write('warn', caller, 'one turn of the event loop took too long', figures);
+    log.write('warn', caller, 'event loop blocked', figures);
   });
   const removed = node.removed.then(() => {
     log.write('warn', caller, 'the member has been permanently removed from the cluster');
@@ -127,7 +129,7 @@ async function openNode(
     initialTickAdvance,
     waitsForDisk,
     forceNewCluster,
-    // As etcd: a full store stays full until somebody defragments and disarms.
+    // As in etcd, the NOSPACE alarm stays until an operator defragments and disarms it.
     autoDisarmNoSpace: false,
     authToken: auth.token,
     authTokenTtlMs: auth.ttlSeconds * 1000,
@@ -170,7 +172,7 @@ async function serveClients(
     hostWhitelist: api.hostWhitelist,
     random: Math.random,
     report: (error) => {
-      log.write('error', caller, 'unexpected failure of a request', { error: wordsOf(error) });
+      log.write('error', caller, 'request failed unexpectedly', { error: wordsOf(error) });
     },
   });
   tellReady(settings, node, log);
@@ -187,7 +189,7 @@ const tellRejected =
     log.write('warn', caller, message, { 'remote-addr': from, error: why });
   };
 
-/** The lines that harnesses of each release wait for, once each, when clients are served. */
+/** Logs the readiness lines that harnesses for the various etcd releases wait for. */
 function tellReady({ member }: EtcdSettings, node: Member, log: EtcdLog): void {
   const { memberId, clusterId } = node.header();
   log.write('info', caller, 'published local member to cluster through raft', {
@@ -238,7 +240,7 @@ const placeOf = ({
   'advertise-client-urls': member.clients.advertiseUrls,
 });
 
-/** What is acknowledged is on disk; the less is done now the better. */
+/** Exits without cleanup. Acknowledged writes are already on disk, and more I/O could do harm. */
 function endFatally(
   log: EtcdLog,
   message: string,
@@ -250,12 +252,12 @@ function endFatally(
   process.exit(1);
 }
 
-/** An address that is taken is said in Go's words, which harnesses look for. */
+/** Formats an error. EADDRINUSE uses Go's wording, because test harnesses match on it. */
 function wordsOf(error: unknown): string {
   const { code, address, port } = error as NodeJS.ErrnoException & {
     address?: string;
     port?: number;
-  }; // as: system errors carry these, others leave them undefined
+  }; // Safe because system errors have these fields and other errors leave them undefined.
   if (code === 'EADDRINUSE') {
     return `listen tcp ${address ?? ''}:${port ?? ''}: bind: address already in use`;
   }

@@ -1,5 +1,5 @@
-// The flags of `frontdesk etcd` that do something, with etcd's defaults. The store's rows are the ones that `serve` has
-// (apiserver/flags/store-flags.ts). Read next: unsupported-flags.ts (the rest of etcd 3.6's), settings.ts (what becomes of them).
+// The etcd flags that `frontdesk etcd` implements, with etcd's defaults. The store flags are shared
+// with `serve`. unsupported-flags.ts has the remaining flags of etcd 3.6.
 import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
 import {
   boolean,

@@ -1,4 +1,4 @@
-// The log of `frontdesk etcd`, in the shape of etcd's (zap): harnesses wait for its lines, people read them.
+// The logger of `frontdesk etcd`. It writes etcd's zap format, which test harnesses parse.
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { LogLevel, LogSettings } from './settings.js';
 
@@ -13,7 +13,7 @@ export class EtcdLog {
   readonly #now: () => number;
   readonly #files: readonly number[];
 
-  /** Throws the system's error when a file cannot be opened. */
+  /** Throws a system error if an output file cannot be opened. */
   constructor(settings: LogSettings, now: () => number) {
     this.#settings = settings;
     this.#now = now;
@@ -23,7 +23,7 @@ export class EtcdLog {
     });
   }
 
-  /** `caller` is where the line comes from, as zap tells file:line. */
+  /** `caller` fills the field in which zap reports file:line. */
   write(level: LogLevel, caller: string, msg: string, fields: LogFields = {}): void {
     if (levels.indexOf(level) < levels.indexOf(this.#settings.level)) return;
     const ts = timeText(this.#now());
@@ -39,14 +39,14 @@ export class EtcdLog {
   }
 }
 
-/** zap writes microseconds; the clock here knows milliseconds. */
+/** Pads the clock's milliseconds to the microsecond precision that zap writes. */
 const timeText = (nowMs: number): string => new Date(nowMs).toISOString().replace('Z', '000Z');
 
-/** At once: the last line of a process that ends must get out. A log that nobody can take is no reason to stop. */
+/** Writes synchronously, so that the last line before an exit is not lost. */
 function writeLine(file: number, line: string): void {
   try {
     writeSync(file, line);
   } catch {
-    // EPIPE, EAGAIN, ENOSPC
+    // A failed log write (EPIPE, EAGAIN, ENOSPC) must not stop the server.
   }
 }

@@ -1,4 +1,5 @@
-// EtcdSettings: what `frontdesk etcd` is told, from flags, environment or file, checked as etcd checks it.
+// Builds the settings of `frontdesk etcd` from flags, environment variables or a config file, and
+// validates them as etcd does.
 import {
   must,
   parseArguments,
@@ -35,7 +36,7 @@ export interface EtcdSettings {
     readonly ttlSeconds: number;
   };
   readonly log: LogSettings;
-  /** What the log should begin with: variables nobody knows, flags without effect. */
+  /** Warnings to log at startup, such as unknown variables and ignored flags. */
   readonly warnings: readonly Warning[];
 }
 
@@ -44,13 +45,13 @@ export interface ApiSettings {
   readonly streamsMax: number;
   readonly hasGateway: boolean;
   readonly hostWhitelist: readonly string[];
-  /** Where all but gRPC is served; empty: at the client URLs. */
+  /** URLs that serve everything except gRPC. If empty, the client URLs serve both. */
   readonly httpUrls: readonly string[];
 }
 
 export interface LogSettings {
   readonly level: LogLevel;
-  /** `stderr`, `stdout` or files. */
+  /** `stderr`, `stdout` or file paths. */
   readonly outputs: readonly string[];
   readonly format: 'json' | 'console';
 }
@@ -60,14 +61,14 @@ export interface Warning {
   readonly fields: Readonly<Record<string, string>>;
 }
 
-/** A flag that cannot be parsed: etcd ends with 2 then, and with 1 when values do not go together. */
+/** A flag that cannot be parsed. etcd exits with 2 for these, and with 1 for conflicting values. */
 export class FlagError extends UsageError {}
 
 type Values = FlagValues<typeof usedFlags>;
 
 export const allFlags = { ...usedFlags, ...otherFlags };
 
-/** Undefined: --version was asked for. Throws FlagError or UsageError. */
+/** Returns undefined for --version. Throws FlagError or UsageError. */
 export function readSettings(argv: readonly string[], env: Environment): EtcdSettings | undefined {
   const own = ownVariables(env);
   const words = normalWords(argv);
@@ -98,7 +99,7 @@ function parse(words: readonly string[], own: Environment): Values {
     const { flags, words: rest } = parseArguments(allFlags, words, own, envPrefix);
     const [word] = rest;
     if (word !== undefined) throw new UsageError(`${JSON.stringify(word)} is not a valid flag`);
-    // as: the table holds all rows of usedFlags, with their types.
+    // The parsed table includes every supported flag with its type.
     return flags;
   } catch (error) {
     if (error instanceof UsageError && !error.message.endsWith('is not a valid flag')) {

@@ -1,4 +1,5 @@
-// The flags of `frontdesk etcd` that ask more of a TLS connection than a valid certificate, and what they may not contradict.
+// The flags of `frontdesk etcd` that restrict TLS beyond chain validation: CRLs, allowed names,
+// cipher suites and protocol versions.
 import type { SecureVersion } from 'node:tls';
 import { cipherSuites } from '../../apiserver/flags/cipher-suites.js';
 import {
@@ -20,24 +21,22 @@ const listRow = (value: string, help: string) => ({ value, fallback: '', help, p
 
 export const tlsFlags = {
   'peer-client-cert-file': fileRow(
-    'certificate to show to members that this one dials; unset: --peer-cert-file',
+    'Client certificate for outgoing peer connections. Defaults to --peer-cert-file.',
   ),
-  'peer-client-key-file': fileRow('key of --peer-client-cert-file'),
-  'client-crl-file': fileRow(
-    'certificates of clients that were revoked; read again when it changes',
-  ),
-  'peer-crl-file': fileRow('certificates of members that were revoked; read again when it changes'),
+  'peer-client-key-file': fileRow('Private key for --peer-client-cert-file.'),
+  'client-crl-file': fileRow('Revocation list (CRL) for client certificates. Reloaded on change.'),
+  'peer-crl-file': fileRow('Revocation list (CRL) for peer certificates. Reloaded on change.'),
   'client-cert-allowed-hostname': listRow(
     'HOSTS',
-    "hosts, one of which a client's certificate must be for",
+    'Accept only client certificates that are valid for one of these hosts.',
   ),
   'peer-cert-allowed-cn': listRow(
     'NAMES',
-    "common names, one of which a member's certificate must have",
+    'Accept only peer certificates with one of these common names.',
   ),
   'peer-cert-allowed-hostname': listRow(
     'HOSTS',
-    "hosts, one of which a member's certificate must be for",
+    'Accept only peer certificates that are valid for one of these hosts.',
   ),
   'cipher-suites': {
     value: 'NAMES',
@@ -66,7 +65,7 @@ const versions: Readonly<Record<string, SecureVersion>> = {
   'TLS1.3': 'TLSv1.3',
 };
 
-/** Errors: UsageError, in etcd's words. */
+/** Adds the TLS restrictions to `member`. Throws a UsageError with etcd's message on a conflict. */
 export function withTlsLimits(member: MemberConfig, values: Values): MemberConfig {
   const minVersion = versions[must(values, 'tls-min-version')] ?? 'TLSv1.2';
   const maxVersion = versions[must(values, 'tls-max-version')];

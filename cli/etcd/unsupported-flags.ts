@@ -1,9 +1,9 @@
-// The rest of etcd 3.6's flags: those without effect here are accepted; those that would protect something, or find the
-// cluster in a way this program does not know, are refused rather than taken and not kept. And the names of etcd 3.5.
+// The etcd 3.6 flags that frontdesk does not implement, and the flag names of etcd 3.5. Harmless
+// flags are ignored. Discovery flags are rejected, because ignoring them would mislead the user.
 import type { Flag, FlagTable } from '../../apiserver/flags/parser/parse.js';
 import { refused, unused } from '../ignored-flags.js';
 
-/** name -> what stands for its value in --help; '' = a switch. */
+/** Maps each ignored flag to its value placeholder in --help. '' marks a boolean flag. */
 const withoutEffect: Readonly<Record<string, string>> = {
   'wal-dir': 'DIR',
   'max-snapshots': 'COUNT',
@@ -50,12 +50,12 @@ const withoutEffect: Readonly<Record<string, string>> = {
 };
 
 const unusedHelp: Readonly<Record<string, string>> = {
-  'wal-dir': 'accepted and not used: the log is in --data-dir',
-  'pre-vote': 'accepted and not used: always on',
-  cors: 'accepted and not used: pages of other origins cannot read answers',
+  'wal-dir': 'Accepted but ignored. The WAL is always in --data-dir.',
+  'pre-vote': 'Accepted but ignored. Pre-vote is always enabled.',
+  cors: 'Accepted but ignored. Cross-origin pages cannot read responses.',
 };
 
-/** Never taken in silence: somebody relies on them. */
+/** Flags that are rejected, because a deployment that sets them depends on them. */
 const missing: Readonly<Record<string, string>> = {
   discovery: 'URL',
   'discovery-endpoints': 'URLS',
@@ -71,7 +71,7 @@ const rowsOf = (
 ): Record<string, Flag<string>> =>
   Object.fromEntries(Object.entries(names).map(([name, value]) => [name, row(value, name)]));
 
-/** Names of 3.5 for flags that 3.6 calls by their name without `experimental-`. */
+/** Flags that have the prefix `experimental-` in etcd 3.5. */
 const renamed = [
   'corrupt-check-time',
   'compact-hash-check-time',
@@ -94,7 +94,7 @@ const renamed = [
   'distributed-tracing-sampling-rate',
 ];
 
-/** What 3.6 has as feature gates. */
+/** etcd 3.5 flags that are feature gates in 3.6. */
 const becameGates = {
   'experimental-initial-corrupt-check': '',
   'experimental-compact-hash-check-enabled': '',
@@ -106,7 +106,7 @@ const becameGates = {
 
 const former = 'experimental-';
 
-/** experimental-max-learners -> max-learners; any other name as it is. */
+/** Maps a 3.5 name such as experimental-max-learners to its 3.6 name. Other names are unchanged. */
 export function currentName(name: string): string {
   const bare = name.startsWith(former) ? name.slice(former.length) : '';
   return renamed.includes(bare) ? bare : name;

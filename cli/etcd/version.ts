@@ -1,4 +1,4 @@
-// `frontdesk etcd --version`, in etcd's form: harnesses and installers look for `etcd Version: N.N.N`.
+// The output of `frontdesk etcd --version`. Harnesses and installers match `etcd Version: N.N.N`.
 import { etcdVersion } from '../../store/index.js';
 import { packageVersion } from '../commands/version.js';
 

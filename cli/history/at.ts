@@ -1,5 +1,6 @@
-// frontdesk at REVISION: shell lines that lead kubectl to the cluster as it was then. They name a kubeconfig of their own: the one in
-// use with another URL, and with the way back in it. Whoever may use the cluster may look at its past; nobody changes it.
+// `frontdesk at REVISION` prints shell commands that point kubectl at a read-only view of a past
+// revision. They select a temporary copy of the current kubeconfig, which has the /at/REVISION URL
+// and records the original $KUBECONFIG.
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -11,21 +12,22 @@ import { parseClientArguments } from '../client/flags.js';
 import { kubeconfigText } from '../client/kubeconfig-writer.js';
 import { readMoment, type Moment } from './parse-time.js';
 
-/** What `at` writes into a kubeconfig, where kubeconfigs have room for others' data. */
+/** The extension that `at` adds to the kubeconfig's cluster entry. */
 interface Way {
-  /** $KUBECONFIG as it was; '': it was not set. */
+  /** The original $KUBECONFIG, or '' if it was unset. */
   readonly back: string;
 }
 
 const extensionName = 'frontdesk-at';
 const folderPrefix = 'frontdesk-at-';
-const way = 'eval "$(frontdesk at now)" leads back';
+const way = 'to return, run: eval "$(frontdesk at now)"';
 
 export async function at(argv: readonly string[]): Promise<number> {
   try {
     return await lead(argv);
   } catch (error) {
-    // The shell stays in the present: with `eval "$(frontdesk at 7)" && kubectl delete …` it must not go on.
+    // The shell still points at the live cluster, so `eval "$(frontdesk at 7)" && kubectl delete …`
+    // must not run its second command.
     if (!process.stdout.isTTY) process.stdout.write('false\n');
     throw error;
   }
@@ -40,13 +42,13 @@ async function lead(argv: readonly string[]): Promise<number> {
   const config = await readClientConfig(flags.kubeconfig);
   const before = wayOf(config);
   if (isNow && before === undefined) {
-    process.stderr.write('kubectl shows the cluster as it is now already\n');
+    process.stderr.write('kubectl already shows the live cluster\n');
     return 0;
   }
   const revision = isNow ? 0 : await revisionOf(moment, config);
   if (process.stdout.isTTY) {
     if (!isNow) await check(atRevision(config, revision, { back: '' }));
-    process.stderr.write(`to do it, type: eval "$(frontdesk at ${when})"\n`);
+    process.stderr.write(`to switch this shell, run: eval "$(frontdesk at ${when})"\n`);
     return 0;
   }
   const used = flags.kubeconfig ?? process.env['KUBECONFIG'] ?? '';
@@ -54,12 +56,12 @@ async function lead(argv: readonly string[]): Promise<number> {
   const next = isNow ? back : await writePast(config, revision, back);
   process.stdout.write(`export KUBECONFIG=${shellWord(next)}${cleaning(used)}\n`);
   process.stderr.write(
-    `kubectl shows ${isNow ? 'now' : `revision ${revision}, to be read only; ${way}`}\n`,
+    `kubectl shows ${isNow ? 'now' : `revision ${revision} (read-only); ${way}`}\n`,
   );
   return 0;
 }
 
-/** Throws what the server says of a revision that is not there. */
+/** Throws the server's error if the revision is not available. */
 async function check(past: ClientConfig): Promise<void> {
   const client = await ApiClient.with(past);
   await client.json({ path: '/api' });
@@ -68,10 +70,10 @@ async function check(past: ClientConfig): Promise<void> {
 
 function wayOf({ cluster: { extensions = [] } }: ClientConfig): Way | undefined {
   const extension = extensions.find(({ name }) => name === extensionName)?.extension;
-  return extension as Way | undefined; // as: written below
+  return extension as Way | undefined; // Safe because only `atRevision` writes this extension.
 }
 
-/** The path of a new kubeconfig. */
+/** Writes a temporary kubeconfig for the revision and returns its path. */
 async function writePast(config: ClientConfig, revision: number, back: string): Promise<string> {
   const past = atRevision(config, revision, { back });
   await check(past);
@@ -80,7 +82,10 @@ async function writePast(config: ClientConfig, revision: number, back: string): 
   return file;
 }
 
-/** What the shell has left for good: only it knows whether these lines are carried out. */
+/**
+ * Returns a shell command that removes the previous temporary kubeconfig. The shell does this,
+ * because frontdesk cannot know whether its output is evaluated.
+ */
 function cleaning(used: string): string {
   const folder = dirname(used);
   const isOurs = dirname(folder) === tmpdir() && basename(folder).startsWith(folderPrefix);
@@ -98,7 +103,8 @@ async function revisionOf(
   const query = new URLSearchParams({ time: moment.time.toISOString() });
   const answer = await client.json({ path: `/inspect/v1/moment?${query.toString()}` });
   client.close();
-  return (answer as { then: number }).then; // as: our own endpoint's answer
+  // Safe because this is the response of our own endpoint.
+  return (answer as { then: number }).then;
 }
 
 const presentUrl = (server: string): string => server.replace(/\/at\/\d+\/?$|\/$/, '');

@@ -1,5 +1,5 @@
-// Marks: for each value in an object the change that set it last. Made by going through the object's changes from the oldest on: what
-// a change leaves alone keeps its mark.
+// Records, for each value in an object, the change that last set it. The tree is built by replaying
+// the object's changes from the oldest. An unchanged value keeps its entry.
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import {
   claimsBelow,
@@ -12,7 +12,7 @@ import {
 
 export interface Mark {
   readonly revision: number;
-  /** It was set then or before: older changes are compacted away. */
+  /** The revision is only an upper bound, because older changes have been compacted. */
   readonly isBound: boolean;
   readonly time: string | undefined;
   readonly manager: string;
@@ -20,13 +20,16 @@ export interface Mark {
 
 export interface Marked {
   readonly mark: Mark;
-  /** By the names that membersOf gives them. */
+  /** The entries of the nested fields or list items, keyed as in the field diff. */
   readonly members: ReadonlyMap<string, Marked>;
 }
 
 const none: ReadonlyMap<string, Marked> = new Map();
 
-/** `object` was there when the history began: its fields' owners tell who, and no later than when. */
+/**
+ * Builds the tree for an object that predates the retained history. managedFields supply the
+ * manager and an upper bound for the time.
+ */
 export const marksOfFirst = (object: KubernetesObject, revision: number): Marked =>
   markAll(object, claimsOn(object), (claims) => {
     const owner = ownerOf(claims);

@@ -1,4 +1,4 @@
-// frontdesk blame KIND/NAME: the object as YAML, each line with the change that set it last.
+// `frontdesk blame KIND/NAME` prints an object as YAML, with the change that last set each line.
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
@@ -30,7 +30,7 @@ export async function blame(argv: readonly string[]): Promise<number> {
   if (object === undefined || marked === undefined) {
     const name = shownName(wanted.resource, wanted.name);
     const then = goneAt - 1;
-    const advice = `was deleted in revision ${goneAt}; eval "$(frontdesk at ${then})" leads to the time before`;
+    const advice = `was deleted in revision ${goneAt}; eval "$(frontdesk at ${then})" shows the state before that`;
     throw new Error(goneAt === 0 ? `there is no ${name}` : `${name} ${advice}`);
   }
   process.stdout.write(blamed(object, marked));
@@ -44,7 +44,10 @@ interface Line {
   readonly mark: Mark;
 }
 
-/** managedFields are what the marks were made of. */
+/**
+ * Formats the annotated object. managedFields are omitted, because the annotations derive from
+ * them.
+ */
 export function blamed(object: KubernetesObject, marked: Marked): string {
   const print: Print = (value) => stringifyYaml(toJson(value)).trimEnd().split('\n');
   const metadata = Object.entries(object.metadata ?? {}).filter(
@@ -64,7 +67,9 @@ export function blamed(object: KubernetesObject, marked: Marked): string {
     .join('');
 }
 
-/** `12  14:05:59  kubectl-set`, in columns; with dates unless all is of today. */
+/**
+ * Formats aligned prefixes such as `12  14:05:59  kubectl-set`. Dates are omitted if all are today.
+ */
 function headsOf(marks: readonly Mark[], now: Date): readonly string[] {
   const today = localTime(now.toISOString()).slice(0, dateLength);
   const times = marks.map(({ time }) => localTime(time));
@@ -82,7 +87,7 @@ function headsOf(marks: readonly Mark[], now: Date): readonly string[] {
 
 type Print = (value: unknown) => readonly string[];
 
-/** As kubectl writes YAML: members by name, lists no deeper than their names. */
+/** Yields the lines in kubectl's YAML style: keys are sorted and lists are not indented. */
 function* linesOf(value: unknown, { members }: Marked, print: Print): Generator<Line> {
   const found = membersOf(value);
   if (found === undefined) return;

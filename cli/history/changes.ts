@@ -1,5 +1,5 @@
-// What became of one object, as the server tells it (apiserver/http/endpoints/object-history.ts): first the state that the history begins with, then
-// each change with the object before and after.
+// Reads an object's history from /inspect/v1/changes: first the state at the oldest retained
+// revision, then each change with the object before and after it.
 import { parseOwnJson } from '../../apiserver/apimachinery/json/json.js';
 import { pathOf } from '../client/rest-mapper.js';
 import type { WantedObject } from '../client/resource-args.js';
@@ -7,26 +7,26 @@ import { writersOf, type KubernetesObject } from './managers.js';
 
 export interface Change {
   readonly revision: number;
-  /** Marked for deletion: finalizers, or a Pod's grace period, are waited for. */
+  /** "marked for deletion" means that finalizers or a Pod's grace period delay the deletion. */
   readonly verb: 'created' | 'updated' | 'marked for deletion' | 'deleted';
-  /** RFC 3339; undefined: nobody knows any more. */
+  /** RFC 3339, or undefined if the time is no longer known. */
   readonly time: string | undefined;
-  /** Programs, as managedFields name them. */
+  /** The field managers that made the change. */
   readonly managers: readonly string[];
-  /** As long as the server remembers him. */
+  /** The user who made the change, if the server still has that record. */
   readonly user: string | undefined;
   readonly before: KubernetesObject | undefined;
   readonly after: KubernetesObject | undefined;
 }
 
 export interface Beginning {
-  /** Of the history: what was before is compacted away. */
+  /** The oldest retained revision. Earlier ones have been compacted. */
   readonly oldest: number;
-  /** As it was then. */
+  /** The object at that revision. */
   readonly object: KubernetesObject | undefined;
 }
 
-/** A line of the answer. */
+/** One line of the streamed response. */
 interface Line {
   readonly type?: 'put' | 'delete';
   readonly revision?: number;
@@ -35,11 +35,16 @@ interface Line {
   readonly at?: string;
   readonly object?: KubernetesObject;
   readonly ended?: true;
-  /** The last line, when the server cannot read on: an encryption key is not there any more, for one. */
+  /**
+   * Set on the last line if the server cannot continue, for example when an encryption key is
+   * missing.
+   */
   readonly failure?: string;
 }
 
-/** Oldest first; `begin` is told before. */
+/**
+ * Yields the changes, oldest first. Calls `onStart` with the initial state before the first one.
+ */
 export async function* changesOf(
   { client, resource, namespace, name }: WantedObject,
   begin: (beginning: Beginning) => void,
@@ -47,7 +52,7 @@ export async function* changesOf(
   const query = new URLSearchParams({ of: pathOf(resource, namespace, name) });
   let before: KubernetesObject | undefined;
   for await (const text of client.lines({ path: `/inspect/v1/changes?${query.toString()}` })) {
-    const line = parseOwnJson(text) as Line; // as: our own endpoint's lines
+    const line = parseOwnJson(text) as Line; // Safe because our own endpoint produces these lines.
     if (line.ended === true) return;
     if (line.failure !== undefined) throw new Error(line.failure);
     const { type, revision = 0, oldest = 0, object: after } = line;

@@ -1,6 +1,8 @@
 const two = (number: number): string => String(number).padStart(2, '0');
 
-/** `2026-12-23 14:05:59`, where the reader is; blanks of the same width for a time that nobody knows. */
+/**
+ * Formats a time as `2026-12-23 14:05:59` in the local time zone, or as spaces if it is unknown.
+ */
 export function localTime(time: string | undefined): string {
   const at = new Date(time ?? '');
   if (Number.isNaN(at.getTime())) return ' '.repeat(19);

@@ -1,4 +1,5 @@
-// frontdesk log KIND/NAME: the changes of one object, the newest first: revision, when, by whom, and each field that changed.
+// `frontdesk log KIND/NAME` lists an object's changes, newest first, with the revision, time,
+// author and changed fields.
 import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.js';
 import { describeField } from '../output/field-diff.js';
 import { fitted } from '../commands/inspect-format.js';
@@ -17,7 +18,7 @@ export async function log(argv: readonly string[]): Promise<number> {
   const { client, resource, name, flags } = wanted;
   const { limit: count = Infinity } = flags;
   let beginning: Beginning = { oldest: 1, object: undefined };
-  // Only the text is kept: objects may be large.
+  // Only the formatted text is retained, because objects can be large.
   let texts: string[] = [];
   let total = 0;
   for await (const change of changesOf(wanted, (told) => (beginning = told))) {
@@ -57,22 +58,22 @@ export function textOf(change: Change): string {
 const withPrograms = (managers: readonly string[]): string =>
   managers.length === 0 ? '' : ` with ${printable(managers.join(', '))}`;
 
-/** What was there when the history began; undefined: nothing. */
+/** Describes the object at the start of the history. Returns undefined if it did not exist then. */
 function beginningText({ oldest, object }: Beginning): string | undefined {
   if (object === undefined) return undefined;
   const revision = object.metadata?.resourceVersion ?? '';
   const { managers, time } = lastWriterOf(object);
-  return `revision ${revision}  ${localTime(time)}  last changed${withPrograms(managers)}\n    what was before revision ${oldest} is compacted away\n`;
+  return `revision ${revision}  ${localTime(time)}  last changed${withPrograms(managers)}\n    history before revision ${oldest} is compacted\n`;
 }
 
-/** managedFields tell who, resourceVersion is in the head. */
+/** Drops managedFields and resourceVersion, which the entry's heading already reflects. */
 function bare(object: KubernetesObject): object {
   const { metadata, ...rest } = object;
   const kept = { ...metadata, managedFields: undefined, resourceVersion: undefined };
   return { ...rest, metadata: kept };
 }
 
-/** What is counted and copied along with every change; shown when there is nothing else. */
+/** Fields that change as a side effect. They are shown only if nothing else changed. */
 const bookkeeping =
   /^metadata\.generation$|^metadata\.annotations(?:\["kubectl\.kubernetes\.io\/last-applied-configuration"\])?$/;
 
@@ -81,7 +82,7 @@ function meaningful(fields: readonly ChangedField[]): readonly ChangedField[] {
   return rest.length > 0 ? rest : fields;
 }
 
-/** A log is read over shoulders. */
+/** Redacts Secret values, because others may see the terminal. */
 const hidden = (field: ChangedField): ChangedField => {
   if (!/^(?:data|stringData|metadata\.annotations)\b/.test(field.path)) return field;
   const veil = (value: unknown): unknown => (value === undefined ? undefined : '***');

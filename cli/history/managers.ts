@@ -1,5 +1,6 @@
-// Who set what, by an object's managedFields: each entry names a program, when it last changed something, and the fields it owns.
-// Two changes of one program within a second leave the same entry: then its fields tell.
+// Attributes changes and fields to field managers, using managedFields. Timestamps have a
+// resolution of one second, so two writes by one manager within a second may leave the entry
+// unchanged.
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
 import { compareText } from '../../apiserver/apimachinery/utf8-compare.js';
 
@@ -13,7 +14,7 @@ export interface ManagedEntry {
   readonly fieldsV1?: Fields;
 }
 
-/** `{"f:spec":{"f:containers":{"k:{\"name\":\"web\"}":{"f:image":{}}}}}`; without members: all that is there. */
+/** A FieldsV1 set, such as `{"f:spec":{"f:replicas":{}}}`. An empty node covers the whole value. */
 export interface Fields {
   readonly [element: string]: Fields;
 }
@@ -41,13 +42,13 @@ const newestOf = (entries: readonly ManagedEntry[]): string | undefined =>
 
 export interface Writers {
   readonly managers: readonly string[];
-  /** RFC 3339, as they have noted it; undefined: not at all. */
+  /** The RFC 3339 time from managedFields, or undefined if none is recorded. */
   readonly time: string | undefined;
 }
 
 /**
- * The programs that made `after` of `before`: those with new entries. Without any it was a program that had written in the same second
- * already, if that is when it happened (`at`), or nobody knows.
+ * Returns the managers of a change, which are those with new entries. If there are none, it falls
+ * back to the entries from the same second as the change (`at`). The result may be empty.
  */
 export function writersOf(
   before: KubernetesObject | undefined,
@@ -65,13 +66,13 @@ export function writersOf(
   };
 }
 
-/** The last one that is still in its fields. */
+/** Returns the managers with the most recent managedFields entry. */
 export function lastWriterOf(object: KubernetesObject): Writers {
   const time = newestOf(entriesOf(object));
   return time === undefined ? { managers: [], time } : writersOf(object, object, time);
 }
 
-/** What a program owns of one value and what is in it. */
+/** The fields that one manager owns within a value. */
 export interface Claim {
   readonly manager: string;
   readonly time: string;
@@ -85,7 +86,7 @@ export const claimsOn = (object: KubernetesObject): readonly Claim[] =>
     fields: fieldsV1,
   }));
 
-/** Of the claims on a value those on a member of it. */
+/** Narrows the owners of a value to those of one of its fields or list items. */
 export function claimsBelow(
   claims: readonly Claim[],
   name: string,
@@ -113,10 +114,10 @@ const hasKeys = (item: unknown, keys: unknown): boolean => {
   return Object.entries(keys ?? {}).every(([name, value]) => members.get(name) === value);
 };
 
-/** Of several who own it, the one who wrote last. */
+/** Returns the owner that wrote most recently. */
 export const ownerOf = (claims: readonly Claim[]): Claim | undefined =>
   [...claims].sort((a, b) => compareText(a.time, b.time)).at(-1);
 
-/** Of several who own parts of it, the one who was there first: he made what the others put theirs into. */
+/** Returns the earliest owner, which is taken to have created the enclosing map or list. */
 export const founderOf = (claims: readonly Claim[]): readonly Claim[] =>
   [...claims].sort((a, b) => compareText(a.time, b.time)).slice(0, 1);

@@ -1,5 +1,5 @@
-// The words of `frontdesk at`: a revision (1234), how long ago (10m, 1h30m), a time of the day (14:30, 14:30:05), a whole date and time,
-// or now.
+// Parses the argument of `frontdesk at`: a revision (1234), an age (10m, 1h30m), a time of day
+// (14:30, 14:30:05), a full date and time, or `now`.
 import { goDuration } from '../../apiserver/apimachinery/duration.js';
 import { UsageError } from '../../apiserver/flags/config.js';
 
@@ -10,14 +10,14 @@ export type Moment =
 
 const dayMs = 24 * 3_600_000;
 
-/** Throws UsageError. */
+/** Throws a UsageError if the text has none of the accepted formats. */
 export function readMoment(text: string, now: Date): Moment {
   if (text === 'now') return { type: 'now' };
   if (/^[1-9]\d{0,14}$/.test(text)) return { type: 'revision', revision: Number(text) };
   const time = agoOf(text, now) ?? clockTimeOf(text, now) ?? dateOf(text);
   if (time === undefined)
     throw new UsageError(
-      'say when: a revision (kubectl shows it as resourceVersion), 10m, 14:30, or now',
+      'specify a point in time: a revision (kubectl shows it as resourceVersion), 10m, 14:30, or now',
     );
   return { type: 'time', time };
 }
@@ -27,7 +27,7 @@ function agoOf(text: string, now: Date): Date | undefined {
   return ago === undefined || ago <= 0 ? undefined : new Date(now.getTime() - ago);
 }
 
-/** Where the reader is; what is still to come today was yesterday. */
+/** Parses a local time of day. A time that is still in the future today refers to yesterday. */
 function clockTimeOf(text: string, now: Date): Date | undefined {
   const [, hours, minutes, seconds = '0'] =
     /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text) ?? [];

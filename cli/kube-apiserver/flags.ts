@@ -1,5 +1,5 @@
-// The flags of `frontdesk kube-apiserver`: kube-apiserver's, and no others. What the server itself knows of them are the rows that
-// `serve` has; unsupported-flags.ts has the rest.
+// The flags of `frontdesk kube-apiserver`. The implemented ones are shared with `serve`, and
+// unsupported-flags.ts has the rest.
 import {
   configOfProcess,
   flags,
@@ -17,14 +17,16 @@ import { processFlags } from '../../apiserver/flags/process-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../apiserver/flags/store-flags.js';
 import { otherFlags } from './unsupported-flags.js';
 
-/** kube-apiserver has no store, no folder and no page; and no flag of its own that says where webhooks are. */
+/**
+ * Flags of `serve` that kube-apiserver lacks: store, data directory, console and webhook routing.
+ */
 const ownNames = new Set([
   ...Object.keys({ ...storeFlags, ...clusterFlags, ...etcdApiFlags, ...processFlags }),
   ...['data-dir', 'in-memory', 'kubeconfig', 'storage-layout', 'max-connections'],
   'webhook-service-url',
 ]);
 
-/** `--anonymous-auth` alone is true, and no word after it belongs to it. */
+/** As in kube-apiserver, a bare boolean flag means true and does not consume the next argument. */
 const asSwitch = (flag: Flag<unknown>): Flag<unknown> =>
   flag.value === 'BOOL' ? { ...flag, value: '' } : flag;
 
@@ -34,7 +36,10 @@ const known: FlagTable = Object.fromEntries(
     .map(([name, flag]) => [name, asSwitch(flag)]),
 );
 
-/** What kube-apiserver does by itself. The others are kube-controller-manager's: a suite finds what it made, and nothing else. */
+/**
+ * The controllers that run inside kube-apiserver. The others belong to kube-controller-manager, and
+ * test suites do not expect the objects that they create.
+ */
 const ownControllers = 'compactor,event-cleaner,flowschema-status-controller';
 
 export const kubeApiserverFlags: FlagTable = {
@@ -44,7 +49,7 @@ export const kubeApiserverFlags: FlagTable = {
   'tracing-config-file': processFlags['tracing-config-file'],
 };
 
-/** Throws UsageError, in kube-apiserver's words where they are short. */
+/** Throws a UsageError, with kube-apiserver's message where that is short. */
 export function readConfig(argv: readonly string[]): Config & ProcessConfig {
   const { flags: given, words } = parseArguments(kubeApiserverFlags, argv);
   if (words.length > 0)
@@ -57,7 +62,7 @@ export function readConfig(argv: readonly string[]): Config & ProcessConfig {
   return config;
 }
 
-/** Without a folder: nothing is written but where the flags say. */
+/** The defaults of `serve` without --data-dir, so that files are written only where a flag says. */
 const fallbacks = Object.entries(flags).flatMap(([name, { fallback }]): [string, string][] =>
   fallback === undefined || name === 'data-dir' ? [] : [[name, fallback]],
 );

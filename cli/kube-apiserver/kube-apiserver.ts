@@ -1,6 +1,6 @@
-// frontdesk kube-apiserver: the API server over an etcd, in kube-apiserver's clothes: its flags, its exit codes, and no folder of
-// its own. A script named `kube-apiserver` that runs `frontdesk kube-apiserver "$@"` passes for it with harnesses that start one
-// (cli/envtest writes such scripts).
+// `frontdesk kube-apiserver` runs the API server against an external etcd, with kube-apiserver's
+// flags and exit codes and without a data directory. A wrapper script, such as the one that
+// `envtest-assets` writes, can replace kube-apiserver in test harnesses.
 import { UsageError } from '../../apiserver/flags/config.js';
 import { fillCertDir } from '../../apiserver/server/certs/cert-dir.js';
 import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
@@ -14,7 +14,7 @@ export async function kubeApiserver(argv: readonly string[]): Promise<number> {
   }
   try {
     const config = readConfig(argv);
-    // A mistake in the flags is told before the server is loaded.
+    // The import is deferred so that flag errors are reported without loading the server.
     const { run } = await import('../commands/serve.js');
     await fillCertDir(config);
     return await run(config);

@@ -1,5 +1,6 @@
-// The rest of kube-apiserver 1.36's flags: those without effect here are accepted; those that would protect something, or would be
-// missed, are refused. A flag that the server has come to know goes before its row here (flags.ts).
+// The kube-apiserver 1.36 flags that frontdesk does not implement. Harmless ones are ignored, and
+// those that affect security or expected behavior are rejected. An implemented flag of the same
+// name overrides its entry here.
 import type { Flag, FlagTable } from '../../apiserver/flags/parser/parse.js';
 import { onlyOf, refused, unused } from '../ignored-flags.js';
 
@@ -48,7 +49,7 @@ export const otherFlags: FlagTable = {
   ...rowsOf(idle, unused('VALUE')),
   ...rowsOf(missingSwitches, refused('')),
   ...rowsOf(missing, refused('VALUE')),
-  // blocking-strict refuses requests that cannot be written down.
+  // blocking-strict would have to fail requests whose audit event cannot be written.
   'audit-log-mode': onlyOf('batch', 'blocking'),
   'tls-min-version': onlyOf('VersionTLS10', 'VersionTLS11', 'VersionTLS12'),
 };

@@ -1,4 +1,4 @@
-// What the page needs from the members: their facts and their processes.
+// Connects the console to the member processes: their event streams and process control.
 import type { MemberLink } from '../../apiserver/console/member-link.js';
 import { OrderRefused } from '../../apiserver/console/control-commands.js';
 import type { Processes } from '../../apiserver/console/processes.js';
@@ -6,7 +6,7 @@ import type { KeyValueStore } from '../../store/index.js';
 import type { MemberProcess } from './member-process.js';
 import { restoreAll } from './restore.js';
 
-/** @param leads told at each sign of who leads */
+/** @param onLeader Called whenever a member reports that it is the leader. */
 export const linksOf = (
   members: readonly MemberProcess[],
   leads: (name: string) => void,
@@ -26,9 +26,8 @@ export const linksOf = (
 
 export function processesOf(members: readonly MemberProcess[], store: KeyValueStore): Processes {
   let isRestoring = false;
-  const busy = (): OrderRefused =>
-    new OrderRefused('the members are being restored: wait a moment');
-  /** One that starts while its store is changed would go on with the old one, or with none. */
+  const busy = (): OrderRefused => new OrderRefused('a restore is in progress; try again shortly');
+  /** Throws during a restore, when a starting member would open the old store or none at all. */
   const find = (name: string): MemberProcess | undefined => {
     if (isRestoring) throw busy();
     return members.find((member) => member.name === name);

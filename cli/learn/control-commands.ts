@@ -1,5 +1,5 @@
-// frontdesk learn kill leader, and the like: the buttons of the page as commands, given to the `frontdesk learn` that runs. It is
-// found through $KUBECONFIG: beside that file it has left the address of its page, and a cookie for it.
+// Subcommands such as `frontdesk learn kill leader`, which send a control command to a running
+// `frontdesk learn`. Its console URL and session cookie are read from a file next to $KUBECONFIG.
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../apiserver/flags/config.js';
@@ -12,7 +12,7 @@ interface Page {
 
 const pageFile = (folder: string): string => join(folder, 'page.json');
 
-/** As secret as the administrator's kubeconfig beside it. */
+/** The file is as sensitive as the admin kubeconfig next to it. */
 export const tellWhereThePageIs = (folder: string, page: Page): Promise<void> =>
   writeFile(pageFile(folder), JSON.stringify(page), { mode: 0o600 });
 
@@ -21,7 +21,7 @@ const fault =
   (member: string): Order => ({ type: 'fault', member, fault: kind });
 
 interface Verb {
-  /** Whether it is done to each of the words that follow. */
+  /** The kind of arguments. The command is sent once per argument, or once if it takes none. */
   readonly takes: 'members' | 'file' | 'nothing';
   readonly order: (word: string) => Order;
 }
@@ -38,9 +38,9 @@ const verbs: Readonly<Record<string, Verb>> = {
 
 const usage = `expected one of ${Object.keys(verbs).join(', ')}`;
 const wanted = {
-  members: 'name a member: leader, follower, member-1, …',
-  file: 'name the file of a backup',
-  nothing: 'nothing follows compact',
+  members: 'specify a member: leader, follower, member-1, …',
+  file: 'specify one snapshot file',
+  nothing: 'compact takes no arguments',
 } as const;
 
 export async function giveOrders([name = '', ...words]: readonly string[]): Promise<number> {
@@ -57,10 +57,11 @@ export async function giveOrders([name = '', ...words]: readonly string[]): Prom
 async function findPage(): Promise<Page> {
   const file = pageFile(dirname(resolve(process.env['KUBECONFIG'] ?? '.')));
   try {
-    return JSON.parse(await readFile(file, 'utf8')) as Page; // as: written above
+    // Safe because `writeConsoleAddress` wrote this file.
+    return JSON.parse(await readFile(file, 'utf8')) as Page;
   } catch (cause) {
-    const advice = 'paste the line with KUBECONFIG that it has printed';
-    throw new Error(`no frontdesk learn is known in this terminal: ${advice}`, { cause });
+    const advice = 'run the export KUBECONFIG line that it printed';
+    throw new Error(`cannot find a running frontdesk learn: ${advice}`, { cause });
   }
 }
 
@@ -68,9 +69,10 @@ async function give({ url, cookie }: Page, order: Order): Promise<void> {
   const headers = { 'Content-Type': 'application/json', Cookie: cookie };
   const asked = { method: 'POST', headers, body: JSON.stringify(order) };
   const answer = await fetch(new URL('orders', url), asked).catch((cause: unknown) => {
-    throw new Error('frontdesk learn does not run any more', { cause });
+    throw new Error('frontdesk learn is no longer running', { cause });
   });
   if (answer.ok) return;
-  const { message } = (await answer.json()) as { message: string }; // as: how the page's server refuses
+  // Safe because the console's error responses have this shape.
+  const { message } = (await answer.json()) as { message: string };
   throw new Error(message);
 }

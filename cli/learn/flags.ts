@@ -1,4 +1,4 @@
-// What `frontdesk learn` can be told.
+// The flags of `frontdesk learn`.
 import type { FlagTable } from '../../apiserver/flags/parser/parse.js';
 import { integerIn, nonEmpty, oneOf } from '../../apiserver/flags/parser/value-parsers.js';
 

@@ -1,5 +1,5 @@
-// frontdesk learn: a cluster to look into: its members as processes, each with a real log, and the page that shows what they do.
-// Ctrl-C ends all of it, and leaves nothing behind unless it was told to. Read next: member-process.ts, tcp-proxy.ts.
+// `frontdesk learn` runs a local cluster, with one process and WAL per member, and the console that
+// visualizes it. Ctrl-C stops everything and removes the data, unless --data-dir is set.
 import { rmSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -23,7 +23,7 @@ export async function learn(argv: readonly string[]): Promise<number> {
   const { flags, words } = parseArguments(learnFlags, argv, process.env);
   if (words.length > 0) return giveOrders(words);
   const told = untilTold({ parent: false, stdin: false });
-  // The terminal was closed.
+  // SIGHUP means that the terminal was closed.
   process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
   const kept = flags['data-dir'];
   const folder =
@@ -47,7 +47,10 @@ export async function learn(argv: readonly string[]): Promise<number> {
 
 type Flags = ReturnType<typeof parseArguments<typeof learnFlags>>['flags'];
 
-/** Resolves with what to tell. What was opened is in `closes` whatever happens. */
+/**
+ * Starts the cluster and resolves to the instructions to print. Each started component is added to
+ * `cleanups`, even if a later step fails.
+ */
 async function open(
   folder: string,
   count: number,
@@ -94,7 +97,7 @@ async function open(
   return textFor(link, { kubeconfig, clientPort }, count);
 }
 
-/** Whoever does not wait for the end (a second Ctrl-C) leaves nothing behind, either. */
+/** Also cleans up when the graceful shutdown is cut short, as by a second Ctrl-C. */
 function endWithThisProcess(members: readonly MemberProcess[], folder: string | undefined): void {
   process.once('exit', () => {
     for (const member of members) member.kill();
@@ -102,7 +105,10 @@ function endWithThisProcess(members: readonly MemberProcess[], folder: string | 
   });
 }
 
-/** One address for the Kubernetes API and one for etcd's: commands go on working whoever is killed. */
+/**
+ * Starts one proxy for the Kubernetes API and one for the etcd API, so that clients keep working
+ * when a member is killed.
+ */
 async function openFronts(
   members: readonly MemberProcess[],
   leader: () => string,
@@ -127,7 +133,7 @@ async function openFronts(
 
 interface ForTerminal {
   readonly kubeconfig: string;
-  /** Of etcd's API. */
+  /** The port of the etcd API. */
   readonly clientPort: number;
 }
 
@@ -141,16 +147,18 @@ const textFor = (link: string, forTerminal: ForTerminal, count: number): string 
     `  export KUBECONFIG=${kubeconfig} ETCDCTL_ENDPOINTS=http://127.0.0.1:${clientPort}`,
     ...aliasFor(process.argv[1] ?? ''),
     '  kubectl create configmap hello --from-literal=greeting=hello',
-    'Ctrl-C ends everything.',
+    'Press Ctrl-C to stop the cluster.',
     '',
   ].join('\n');
 };
 
-/** Where a terminal does not know the program by its name: in a clone, and when npx has started it. */
+/** Suggests an alias when `frontdesk` is not on the PATH, as in a clone or under npx. */
 const aliasFor = (program: string): readonly string[] =>
   /node_modules|\.js$/.test(program) ? [`  alias frontdesk='node ${program}'`] : [];
 
-/** The same names, folders and addresses at each start: members know each other by them. */
+/**
+ * Names, directories and addresses are stable across restarts, because they identify the members.
+ */
 async function membersIn(
   folder: string,
   count: number,
@@ -170,11 +178,11 @@ async function membersIn(
           `--data-dir=${place.dataDir}`,
           `--secure-port=${place.securePort}`,
           `--listen-client-urls=${place.clientUrl}`,
-          // Alone it needs no way to others.
+          // A single member needs no peer URLs.
           ...(count === 1
             ? []
             : [`--listen-peer-urls=${place.peerUrl}`, `--initial-cluster=${initialCluster}`]),
-          // The past is what is looked at: learn compacts by size.
+          // The console browses the history, so `learn` compacts by size instead of by time.
           '--etcd-compaction-interval=0',
           '--ready-format=json',
           '--exit-with-parent',
@@ -190,7 +198,8 @@ async function placesIn(folder: string, count: number): Promise<readonly MemberP
   const file = join(folder, 'members.json');
   const known = await readFile(file, 'utf8').catch(() => undefined);
   if (known !== undefined) {
-    const places = JSON.parse(known) as readonly MemberPlaces[]; // as: written below
+    // Safe because this function wrote the file.
+    const places = JSON.parse(known) as readonly MemberPlaces[];
     if (places.length !== count)
       throw new UsageError(
         `${folder} holds a cluster of ${places.length}: --members=${places.length}`,
@@ -213,7 +222,7 @@ async function placesIn(folder: string, count: number): Promise<readonly MemberP
   return places;
 }
 
-/** The first member's, by way of the front. */
+/** Copies the first member's kubeconfig and points it at the proxy. */
 async function writeKubeconfig(
   folder: string,
   members: readonly MemberProcess[],
@@ -228,10 +237,10 @@ async function writeKubeconfig(
   return path;
 }
 
-/** However large the objects themselves are. */
+/** The number of revisions that is always retained, regardless of object size. */
 const revisionsMin = 1_000;
 
-/** Compacts the older half of the revisions when the store has grown beyond `bytesMax`. */
+/** Compacts the older half of the revisions when the store exceeds `maxBytes`. */
 function keepHistoryWithin(store: KeyValueStore, bytesMax: number): () => void {
   let cancel = (): void => undefined;
   const check = async (): Promise<void> => {
@@ -241,7 +250,7 @@ function keepHistoryWithin(store: KeyValueStore, bytesMax: number): () => void {
   };
   const again = (): void => {
     cancel = systemClock.after(historyCheckMs, () => {
-      // Without a leader there is nothing new, either.
+      // Errors are ignored: without a leader, the history does not grow.
       check()
         .catch(() => undefined)
         .finally(again);

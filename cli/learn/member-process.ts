@@ -1,5 +1,5 @@
-// One member of the cluster that is shown: a server in a process of its own, which can be killed, paused and started again. It tells
-// what happens inside through its channel (cli/process/ipc.ts).
+// One member of the `learn` cluster: a child process that can be killed, paused and restarted. It
+// reports its events over the IPC channel.
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import type { MemberLink, MemberOrder } from '../../apiserver/console/member-link.js';
@@ -17,7 +17,7 @@ export interface MemberPlaces {
 }
 
 const stopMaxMs = 3_000;
-/** Of what it wrote to its log: the end tells why it ended. */
+/** Characters of stderr to retain. The last lines explain why a process exited. */
 const logTailMax = 4_000;
 const earlyFactsMax = 1_000;
 
@@ -27,11 +27,14 @@ export class MemberProcess implements MemberLink {
   readonly #changed: (state: MemberState) => void;
   #child: ChildProcess | undefined;
   #tell: ((facts: readonly Fact[]) => void) | undefined;
-  /** Told before somebody followed: who leads is said once. */
+  /**
+   * Events received before the console subscribed. They are buffered because some, such as the
+   * leader's identity, are sent only once.
+   */
   #early: Fact[] = [];
   #state: MemberState = 'gone';
   #log = '';
-  /** What a new process must be told, too. */
+  /** Active fault commands, which are sent again to a restarted process. */
   readonly #standing = new Map<MemberOrder['type'], MemberOrder>();
 
   constructor(
@@ -56,7 +59,9 @@ export class MemberProcess implements MemberLink {
     return this.#log;
   }
 
-  /** Resolves when it serves; rejects when it ended before. */
+  /**
+   * Starts or resumes the process. Resolves when it is ready, and rejects if it exits before that.
+   */
   async start(): Promise<void> {
     if (this.#state === 'paused') {
       this.#child?.kill('SIGCONT');
@@ -88,19 +93,19 @@ export class MemberProcess implements MemberLink {
     child.stdout?.resume();
     if ((await Promise.race([ready, ended])) !== 'ready')
       throw new Error(
-        `${this.name} ended at its start: ${this.#log.trim().split('\n').at(-1) ?? ''}`,
+        `${this.name} exited during startup: ${this.#log.trim().split('\n').at(-1) ?? ''}`,
       );
     this.#send({ type: 'follow' });
     for (const order of this.#standing.values()) this.#send({ type: 'order', order });
     this.#become('runs');
   }
 
-  /** As a power cut: nothing is closed. */
+  /** Simulates a crash: the process gets no chance to clean up. */
   kill(): void {
     this.#child?.kill('SIGKILL');
   }
 
-  /** The process stands still; its sockets stay open, and say nothing. */
+  /** Suspends the process. Its sockets stay open but do not respond. */
   pause(): void {
     if (this.#state !== 'runs') return;
     if (process.platform === 'win32') throw new Error('Windows cannot pause a process');
@@ -135,7 +140,7 @@ export class MemberProcess implements MemberLink {
   }
 
   #send(message: ToMember): void {
-    // One that is gone hears it when it is back, or needs it no more.
+    // Messages to a dead process are dropped. Active faults are sent again when it restarts.
     if (this.#child?.connected === true) this.#child.send(message, () => undefined);
   }
 

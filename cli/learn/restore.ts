@@ -1,5 +1,5 @@
-// Restore: all members stop, each gets a new store made from one backup, and they start again. Names, addresses and certificates
-// stay, so that clients go on with the kubeconfig they have. docs/backup-restore.md has the manual steps.
+// Restores all members from one snapshot. Names, addresses and certificates are preserved, so
+// existing kubeconfigs keep working. docs/backup-restore.md has the manual steps.
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Restored } from '../../apiserver/console/processes.js';
@@ -11,10 +11,10 @@ import {
 } from '../../store/index.js';
 import type { MemberProcess } from './member-process.js';
 
-/** No client may meet a revision again that stood for something else: the new ones begin behind all that were given out. */
+/** New revisions start beyond all issued ones, so that no client sees a revision number reused. */
 const revisionsSkipped = 1000;
 
-/** @param store of these members. Resolves when it answers again. */
+/** Resolves when `store`, a client of these members, serves reads again. */
 export async function restoreAll(
   members: readonly MemberProcess[],
   store: KeyValueStore,
@@ -25,7 +25,7 @@ export async function restoreAll(
   const bumpRevision = Math.max(0, revision - saved.revision) + revisionsSkipped;
   const initialCluster = members.map(({ name, places }) => ({ name, peerUrls: [places.peerUrl] }));
   try {
-    // While all still run: a file that cannot be restored stops nobody.
+    // Restore into staging directories first, so that an invalid snapshot stops no member.
     for (const member of members) {
       await rm(madeFor(member), { recursive: true, force: true });
       await restoreBackup({
@@ -45,7 +45,7 @@ export async function restoreAll(
   }
   const at = systemClock.now();
   await Promise.all(members.map((member) => member.start()));
-  // A read is asked again until somebody can answer it.
+  // The client retries this read until a member can serve it.
   await store.range({ key: new TextEncoder().encode('/') });
   return { revision: saved.revision + bumpRevision, at };
 }

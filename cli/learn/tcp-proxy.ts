@@ -1,5 +1,5 @@
-// Front: the one address that kubectl is given. It passes each connection on to a member that runs, the leader if there is one, so
-// that commands go on working whoever is killed. It sees encrypted bytes only.
+// A TCP proxy that gives clients one stable address. It forwards each connection to a running
+// member, preferably the leader, and does not terminate TLS.
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
@@ -18,7 +18,9 @@ export class Front {
     });
   }
 
-  /** @param choose the port of who is to answer now; undefined: nobody runs */
+  /**
+   * @param choose Returns the backend port for a new connection, or undefined if no member runs.
+   */
   static async listen(choose: () => number | undefined): Promise<Front> {
     const front = new Front(choose);
     front.#server.listen(0, '127.0.0.1');
@@ -27,7 +29,7 @@ export class Front {
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port; // as: it listens on TCP
+    return (this.#server.address() as AddressInfo).port; // Safe because the server listens on TCP.
   }
 
   close(): void {

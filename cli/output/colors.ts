@@ -1,4 +1,4 @@
-// Colours of what goes to a terminal; a pipe gets plain text, and so does who set NO_COLOR (https://no-color.org).
+// Terminal colors. Output is plain if stdout is not a terminal or NO_COLOR is set (no-color.org).
 
 /** SGR codes (ECMA-48). */
 const colours = { create: 32, update: 33, delete: 31, quiet: 2 } as const;

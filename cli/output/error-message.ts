@@ -37,16 +37,16 @@ function systemFailure(error: Error): string | undefined {
       return path === undefined ? undefined : `${path} does not exist`;
     case 'EISDIR':
       return path === undefined
-        ? 'a folder was named where a file is needed'
-        : `${path} is a folder`;
+        ? 'expected a file but found a directory'
+        : `${path} is a directory`;
     case 'SELF_SIGNED_CERT_IN_CHAIN':
     case 'DEPTH_ZERO_SELF_SIGNED_CERT':
     case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
     case 'CERT_SIGNATURE_FAILURE':
-      return "the server's certificate is not from the kubeconfig's authority; is it another server's kubeconfig?";
+      return "the server's certificate is not signed by the kubeconfig's CA; is it another server's kubeconfig?";
     case 'ECONNREFUSED':
-      return `no server answers at ${place}; is frontdesk running?`;
+      return `connection refused by ${place}; is frontdesk running?`;
     default:
       return undefined;
   }

@@ -1,4 +1,4 @@
-// One changed field in one line: `spec.replicas: 1 → 2`, `+data.colour: "red"`, `-data.colour`.
+// Formats a changed field on one line: `spec.replicas: 1 → 2`, `+data.color: "red"`, `-data.color`.
 import type { ChangedField } from '../../apiserver/apimachinery/json/diff.js';
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
 

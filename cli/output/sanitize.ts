@@ -1,8 +1,8 @@
-// Texts that others have written, on a terminal: a name or a message may hold orders to it, which clear what stands there or forge it.
+// Escapes untrusted text for a terminal, where control characters could erase or forge output.
 
 /**
- * With each order (C0, DEL and C1 of ECMA-48) as people write it: `^[` for ESC, as kubectl has it. One of C1 stands for two
- * characters, of which ESC is the first.
+ * Replaces each control character (C0, DEL and C1 of ECMA-48) with caret notation, such as `^[` for
+ * ESC, as kubectl does. A C1 character becomes its two-character ESC sequence.
  */
 export const printable = (text: string): string =>
   text.replace(/\p{Cc}/gu, (order) => {

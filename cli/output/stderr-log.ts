@@ -1,4 +1,4 @@
-// The log of a server that has its process to itself: on stderr, JSON for programs, and a cluster's life in plain words.
+// The log of a standalone server, on stderr: JSON lines, and cluster events in plain text.
 import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
 import { openLog, type Log } from '../../apiserver/server/logger.js';
 import { systemClock, type ClusterEvent } from '../../store/index.js';

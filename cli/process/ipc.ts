@@ -1,5 +1,5 @@
-// A server whose parent opened a channel to it (child_process, stdio 'ipc') tells it what happens and takes its orders:
-// `frontdesk learn` shows its members so. The messages are those of apiserver/console/member-link.ts. Read next: learn/members.ts.
+// The IPC protocol between `frontdesk learn` and its members. A server that was started with an IPC
+// channel streams console events to its parent and accepts control commands from it.
 import type { MemberLink, MemberOrder } from '../../apiserver/console/member-link.js';
 import type { Fact } from '../../apiserver/console/events.js';
 
@@ -7,7 +7,7 @@ export type ToMember =
   { readonly type: 'follow' } | { readonly type: 'order'; readonly order: MemberOrder };
 export type FromMember = { readonly type: 'facts'; readonly facts: readonly Fact[] };
 
-/** Facts that the channel has not taken yet: a parent that does not read loses them, not the server its memory. */
+/** Limits unsent event batches. If the parent stops reading, events are dropped to bound memory. */
 const unsentMax = 500;
 
 export function tellParent(link: MemberLink): void {
@@ -27,6 +27,6 @@ export function tellParent(link: MemberLink): void {
     isFollowed = true;
     link.follow(tell);
   });
-  // The channel alone keeps no server running.
+  // The channel must not keep the process alive.
   process.channel?.unref();
 }

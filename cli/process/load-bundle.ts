@@ -1,5 +1,5 @@
-// The program in one script, for servers: reading and compiling it anew is a third of their start, so what was compiled is kept. It lies
-// where Node is told to keep such code (NODE_COMPILE_CACHE), else beside the script.
+// Loads the single-file bundle that server commands run. Reading and compiling it takes a third of
+// the startup time, so V8's code cache is saved in NODE_COMPILE_CACHE, or else next to the bundle.
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,19 +11,19 @@ export interface Program {
   readonly startOver: typeof startOver;
 }
 
-/** After the start: the first requests have functions of their own. */
+/** The cache is saved this long after startup, so that it covers the code of the first requests. */
 const keepAfterMs = 1_000;
 
-/** @param command each calls other functions when it starts */
+/** @param command Selects the cache file, because each command runs different code at startup. */
 export function compiledProgram(command: string): Program | undefined {
   const file = fileURLToPath(new URL('../commonjs/all.js', import.meta.url));
-  // Modules that were not joined run as they are.
+  // Without a bundle, the caller falls back to the individual modules.
   if (!existsSync(file)) return undefined;
   const { NODE_COMPILE_CACHE: chosen = '', NODE_DISABLE_COMPILE_CACHE: isOff = '' } = process.env;
   const folder = chosen === '' ? join(dirname(file), '..', 'compiled') : chosen;
   const name = `frontdesk-${command}-${process.version}-${process.arch}`;
   const { exports, keep } = runScript(file, isOff === '' ? join(folder, name) : undefined);
-  // as: the script has this part (scripts/build-cjs.mjs)
+  // Safe because scripts/build-cjs.mjs gives the bundle this export.
   const { program } = exports as { program: Program };
   if (keep) {
     void program.startOver.then(() => {
@@ -33,7 +33,7 @@ export function compiledProgram(command: string): Program | undefined {
   return program;
 }
 
-/** At the latest when the process ends: a test's server may not live that long, nor may any of its successors. */
+/** Saves after a delay or on exit, because test servers may never live as long as the delay. */
 function keepLater(keep: () => void): void {
   const keepOnce = (): void => {
     clearTimeout(timer);
@@ -41,7 +41,7 @@ function keepLater(keep: () => void): void {
     try {
       keep();
     } catch {
-      // A folder that cannot be written costs the time only.
+      // An unwritable cache directory only makes the next startup slower.
     }
   };
   const timer = setTimeout(keepOnce, keepAfterMs).unref();

@@ -1,22 +1,25 @@
-// Whose death --exit-with-parent means. A server is seldom started by whoever wants it: npx, npm and shells stand between, and
-// live on when their own parent is killed. So all of them count, up to the first process that is none of those.
+// Finds the processes that --exit-with-parent monitors. A server is often started through wrappers
+// (npx, npm, shells) that outlive their own parent, so all ancestors up to and including the first
+// non-wrapper are monitored.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
 interface Process {
   readonly parent: number;
-  /** Has ended, but nobody has asked how. */
+  /** The process has exited but has not been reaped. */
   readonly isZombie: boolean;
 }
 
-/** A shell without arguments is somebody at a terminal. */
+/**
+ * Matches wrapper command lines. A shell without arguments is interactive, so it is not a wrapper.
+ */
 const goBetween =
   /^-?(?:\S*\/)?(?:(?:ba|da|a|k|z|fi)?sh\s+\S|(?:npm|npx|pnpm|yarn|bunx?|sudo|timeout)(?:\s|$))|^\S*node\s+\S*(?:npm|npx|yarn)\S*(?:\s|$)/;
 
 const chainMax = 16;
 const isLinux = existsSync('/proc/self/stat');
 
-/** Process ids, the parent first. */
+/** Returns the PIDs to monitor, starting with the parent. */
 export function starters(parent: number = process.ppid): number[] {
   const chain = [parent];
   let at = parent;
@@ -27,9 +30,9 @@ export function starters(parent: number = process.ppid): number[] {
   return chain;
 }
 
-/** False once one of them has ended; `chain` as starters() found it. */
+/** Whether every process in a chain from `findAncestorPids` is still running. */
 export function areAllThere(chain: readonly number[]): boolean {
-  // An orphan is adopted by another process.
+  // An orphaned process is reparented.
   if (process.ppid !== chain[0]) return false;
   return chain.every((pid) => (isLinux ? lookUp(pid)?.isZombie === false : isRunning(pid)));
 }
@@ -39,7 +42,7 @@ function isRunning(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // Somebody else's process is one, too.
+    // EPERM means that the process exists but belongs to another user.
     return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 }
@@ -51,7 +54,7 @@ function lookUp(pid: number): Process | undefined {
   }
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name before the last bracket may hold anything.
+    // The command name, which ends at the last parenthesis, may contain any character.
     const [state = '', parent = ''] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return { parent: Number(parent), isZombie: state === 'Z' || state === 'X' };
   } catch {
@@ -68,7 +71,7 @@ function commandOf(pid: number): string {
   }
 }
 
-/** Empty where there is no ps (Windows): there the parent alone counts. */
+/** Returns '' where ps is unavailable (Windows), in which case only the parent is monitored. */
 function ps(pid: number, what: string): string {
   const { status, stdout } = spawnSync('ps', ['-o', what, '-p', String(pid)], { encoding: 'utf8' });
   return status === 0 ? stdout.trim() : '';

@@ -1,17 +1,22 @@
-// How a running server is told to end, and how it ends when something broke that nobody foresaw.
+// Shutdown triggers of a server process, and the handling of uncaught errors.
 import { Socket } from 'node:net';
 import { UsageError, type ExitWith } from '../../apiserver/flags/config.js';
 import { areAllThere, starters } from './parent-pids.js';
 
-/** npm passes on the Ctrl-C that the terminal has sent to this process too: that is one wish, not two. */
+/**
+ * npm forwards the Ctrl-C that the terminal also sends directly. Signals this close count as one.
+ */
 const sameWishMs = 500;
 const parentCheckMs = 500;
-/** A second signal, or a stop that hangs, ends the process the hard way. */
+/** A graceful shutdown that takes longer ends in a forced exit. */
 const stopMaxMs = 5000;
 
 export type RuntimeWarning = Error & { readonly code?: string };
 
-/** Resolves on SIGINT or SIGTERM with its name, and as SIGTERM when what the process is not to outlive has gone. */
+/**
+ * Resolves to the signal name on SIGINT or SIGTERM, and to SIGTERM when a monitored parent exits or
+ * stdin closes. A second signal exits immediately.
+ */
 export function untilTold({ parent, stdin }: ExitWith): Promise<NodeJS.Signals> {
   const pipe = stdin ? pipeOfStarter() : undefined;
   return new Promise((resolve) => {
@@ -42,8 +47,8 @@ function onceOrphaned(then: () => void): void {
 }
 
 /**
- * Standard input, which closes when its last writer has gone: every system does that, however the writer ended. Anything but a
- * pipe says nothing of the sort: what a shell starts with & reads /dev/null, which has ended before it began.
+ * Returns stdin, which the OS closes when its last writer exits for any reason. It must be a pipe:
+ * a background job, for example, reads /dev/null and would see EOF immediately.
  */
 function pipeOfStarter(): Socket {
   const { stdin } = process;
@@ -51,12 +56,12 @@ function pipeOfStarter(): Socket {
     throw new UsageError('--exit-with-stdin needs a pipe as standard input');
   }
   stdin.on('error', () => undefined);
-  // What comes is not for us; that nothing more comes is.
+  // The input is discarded, because only EOF matters.
   stdin.resume().unref();
   return stdin;
 }
 
-/** Runs the last steps; a process that hangs in them ends with code 1. */
+/** Runs the shutdown steps, and exits with code 1 if they time out. */
 export async function stopInTime(stop: () => Promise<void>): Promise<void> {
   const killer = setTimeout(() => process.exit(1), stopMaxMs);
   await stop();
@@ -64,15 +69,16 @@ export async function stopInTime(stop: () => Promise<void>): Promise<void> {
 }
 
 /**
- * An error that nobody caught leaves the process in a state that nobody knows: what is acknowledged is on disk, so
- * ending is safe and going on is not. Unhandled rejections come here too. A closed log or terminal is no such error.
+ * Exits on an uncaught exception or unhandled rejection. The process state is then unknown, and
+ * exiting is safe because acknowledged writes are on disk. Errors from a closed stdout or stderr
+ * are ignored.
  */
 export function endOnSurprise(
   end: (error: unknown, origin: string) => never,
   warn: (warning: RuntimeWarning) => void,
 ): void {
   process.on('uncaughtException', (error, origin) => end(error, origin));
-  // Node writes its warnings to stderr in a form of its own: the log there is one JSON object a line.
+  // Node.js prints warnings as plain text, which would corrupt the JSON log on stderr.
   process.removeAllListeners('warning');
   process.on('warning', warn);
   process.stdout.on('error', () => undefined);

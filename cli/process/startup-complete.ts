@@ -1,4 +1,4 @@
-// The moment when a server's start is over. Whoever keeps what was compiled for the next one waits for it (load-bundle.ts).
+// Signals that server startup is complete. load-bundle.ts waits for this to save the code cache.
 let tell = (): void => undefined;
 
 export const startOver = new Promise<void>((resolve) => {

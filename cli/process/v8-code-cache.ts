@@ -1,5 +1,6 @@
-// A script that keeps what V8 made of it, for its next run. Node's own compile cache knows newer versions of Node only, and keeps each
-// function that was ever called; this one takes the functions that were called when it is told to.
+// Runs a script with a persistent V8 code cache. Node.js's own compile cache requires a newer
+// version and includes every function that was ever called. This one includes the functions called
+// up to a point that the caller chooses.
 import { isAscii } from 'node:buffer';
 import {
   closeSync,
@@ -19,32 +20,36 @@ import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
 export interface ScriptRun {
-  /** What the script exports, as a CommonJS module does. */
+  /** The script's CommonJS exports. */
   readonly exports: unknown;
   /**
-   * Writes the functions that were called up to now; undefined where they came from `kept`. At once, since it may be the last thing
-   * that a process does.
+   * Saves the code of the functions called so far. It is synchronous, so it can run on exit.
+   * Undefined if caching is disabled or the cache was valid.
    */
   readonly keep?: () => void;
 }
 
-/** The checksums of the script and of what was made of it: V8 itself compares the script's length only. */
+/**
+ * The header holds checksums of the script and the cached data. V8 only checks the script's length.
+ */
 const headerBytes = 8;
 
-/** @param kept a file, which need not be there; it is not used where others may have written it */
+/**
+ * @param cachePath The cache file. It is ignored if it is missing or another user could write it.
+ */
 export function runScript(file: string, kept: string | undefined): ScriptRun {
   const bytes = readFileSync(file);
   const checksum = crc32(bytes);
-  // esbuild writes ASCII, which is read faster as such, but leaves regular expressions as they are.
+  // esbuild emits ASCII, which decodes faster as Latin-1, but does not escape regular expressions.
   const text = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const source = `(function(exports,require,module,__filename,__dirname){${text}\n})`;
   const cachedData = kept === undefined ? undefined : read(kept, checksum, file);
   const script = new Script(source, { filename: file, cachedData });
-  // as: the function in `source`
+  // Safe because `source` evaluates to the wrapper function.
   const run = script.runInThisContext() as (...given: readonly unknown[]) => void;
   const module = { exports: {} };
   run(module.exports, createRequire(file), module, file, dirname(file));
-  // Another version of V8, or one with other flags, refuses what was kept.
+  // V8 rejects cached data from another version or with other flags.
   const isKept = cachedData !== undefined && script.cachedDataRejected === false;
   if (kept === undefined || isKept) return module;
   const keep = (): void => {
@@ -62,13 +67,14 @@ function read(path: string, checksum: number, script: string): Buffer | undefine
 }
 
 /**
- * The folder may be one for everybody, such as /tmp, and whoever writes what lies there decides what runs here. That is for who runs it,
- * for root and for the owner of the script, who could change that as well. Windows knows no such owners.
+ * Reads the cache only if it is trustworthy, because its contents are executed and the directory
+ * may be shared, like /tmp. It must belong to the current user, root or the script's owner, and not
+ * be writable by others. Windows has no such ownership.
  */
 function readOwn(path: string, script: string): Buffer | undefined {
   let file: number | undefined;
   try {
-    // Somebody's pipe would be waited for until he writes to it.
+    // Without O_NONBLOCK, a FIFO planted at this path would block the open.
     file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const { uid, mode } = fstatSync(file);
     const me = process.getuid?.();
@@ -76,14 +82,14 @@ function readOwn(path: string, script: string): Buffer | undefined {
     const isOthers = me !== undefined && (mode & 0o022) !== 0;
     return isOwn && !isOthers ? readFileSync(file) : undefined;
   } catch {
-    // It is not there, or it is somebody's who keeps it to himself.
+    // The file is missing or unreadable.
     return undefined;
   } finally {
     if (file !== undefined) closeSync(file);
   }
 }
 
-/** Several may start at once: each writes its own, the last rename wins. */
+/** Concurrent processes each write their own temporary file, and the last rename wins. */
 function write(path: string, checksum: number, data: Buffer): void {
   const header = Buffer.alloc(headerBytes);
   header.writeUInt32LE(checksum, 0);
@@ -94,7 +100,7 @@ function write(path: string, checksum: number, data: Buffer): void {
     writeFileSync(draft, Buffer.concat([header, data]), { mode: 0o644, flag: 'wx' });
     renameSync(draft, path);
   } catch (error) {
-    // On a full disk each start would leave another one.
+    // Otherwise each start on a full disk would leave a temporary file behind.
     rmSync(draft, { force: true });
     throw error;
   }
