@@ -41,19 +41,19 @@ export const tlsFlags = {
   'cipher-suites': {
     value: 'NAMES',
     fallback: '',
-    help: 'suites of TLS 1.2 by their names in Go, for clients and members; unset: OpenSSL chooses',
+    help: 'TLS 1.2 cipher suites for clients and peers, by their Go names. If unset, OpenSSL chooses.',
     parse: cipherSuites,
   },
   'tls-min-version': {
     value: 'VERSION',
     fallback: 'TLS1.2',
-    help: 'TLS1.2 or TLS1.3',
+    help: 'Minimum TLS version: TLS1.2 or TLS1.3.',
     parse: oneOf('', 'TLS1.2', 'TLS1.3'),
   },
   'tls-max-version': {
     value: 'VERSION',
     fallback: '',
-    help: 'TLS1.2 or TLS1.3; unset: the newest',
+    help: 'Maximum TLS version: TLS1.2 or TLS1.3. Defaults to the newest.',
     parse: oneOf('', 'TLS1.2', 'TLS1.3'),
   },
 } as const satisfies FlagTable;

@@ -31,7 +31,7 @@ const verbs: Readonly<Record<string, Verb>> = {
   pause: { takes: 'members', order: fault('pause') },
   'cut-off': { takes: 'members', order: fault('cut off') },
   'slow-disk': { takes: 'members', order: fault('slow disk') },
-  mend: { takes: 'members', order: (member) => ({ type: 'mend', member }) },
+  heal: { takes: 'members', order: (member) => ({ type: 'mend', member }) },
   compact: { takes: 'nothing', order: () => ({ type: 'compact', revision: 0 }) },
   restore: { takes: 'file', order: (file) => ({ type: 'restore', file: resolve(file) }) },
 };
@@ -43,10 +43,12 @@ const wanted = {
   nothing: 'compact takes no arguments',
 } as const;
 
-export async function giveOrders([name = '', ...words]: readonly string[]): Promise<number> {
+export async function giveOrders([first = '', ...words]: readonly string[]): Promise<number> {
+  // `mend` is an alias of `heal`.
+  const name = first === 'mend' ? 'heal' : first;
   const verb = Object.hasOwn(verbs, name) ? verbs[name] : undefined;
   if (verb === undefined) throw new UsageError(usage);
-  const given = words.length === 0 && name === 'mend' ? ['all'] : words;
+  const given = words.length === 0 && name === 'heal' ? ['all'] : words;
   const isRight = { members: given.length > 0, file: given.length === 1, nothing: !given.length };
   if (!isRight[verb.takes]) throw new UsageError(wanted[verb.takes]);
   const page = await findPage();

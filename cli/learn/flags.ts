@@ -6,25 +6,25 @@ export const learnFlags = {
   members: {
     value: '1|3|5',
     fallback: '3',
-    help: 'how many members the cluster has, each a process with a log of its own',
+    help: 'Number of cluster members. Each runs in its own process with its own WAL.',
     parse: oneOf('1', '3', '5'),
   },
   'data-dir': {
     value: 'DIR',
     fallback: undefined,
-    help: 'keep everything there; unset: a temporary folder, removed at the end',
+    help: "Directory for the cluster's data. Defaults to a temporary directory that is removed on exit.",
     parse: nonEmpty,
   },
   'console-port': {
     value: 'PORT',
     fallback: '0',
-    help: 'port of the page; 0 takes any free one',
+    help: 'Port of the web console. 0 selects a free port.',
     parse: integerIn(0, 65535),
   },
   'history-bytes': {
     value: 'BYTES',
     fallback: '268435456',
-    help: 'how much of the past is kept for going back in time; beyond it the older half is compacted',
+    help: 'Store size above which the older half of the revision history is compacted.',
     parse: integerIn(1_000_000, 2 ** 31 - 1),
   },
 } as const satisfies FlagTable;
