@@ -1,4 +1,5 @@
-// Who was given what: a binding may name 20,000 subjects, and a subject may have 10,000 bindings.
+// Tests the index from RBAC subjects to roles. A binding can have 20,000 subjects, and a subject
+// can have 10,000 bindings.
 import { expect, it } from '@jest/globals';
 import { Grants, type Grant } from '../../../apiserver/auth/authorization/rbac/binding-index.js';
 
@@ -9,7 +10,7 @@ const grantOf = (name: string, binding: string): readonly [Grant] => [
 const bindingsOf = (grants: Grants, subject: string): string[] =>
   [...grants.of(subject)].map(({ binding }) => binding);
 
-it('subjects of one binding share what it gives them', () => {
+it('shares one grant among the subjects of a binding', () => {
   const grants = new Grants();
   const given = grantOf('reader', 'a/first');
   for (const subject of ['eve', 'bob']) grants.add(subject, given);
@@ -22,7 +23,7 @@ it('subjects of one binding share what it gives them', () => {
 });
 
 it.each([2, 8, 9, 50])(
-  'each of two roles is found once in %i bindings, until they are gone',
+  'lists each of two roles once across %i bindings until the bindings are removed',
   (count) => {
     const grants = new Grants();
     const given = Array.from({ length: count }, (_, at) => grantOf(`role${at % 2}`, `a/${at}`));

@@ -1,6 +1,8 @@
-// Somebody without rights, and somebody whom nobody knows, ask for whatever they can think of: they get what the roles
-// system:discovery, system:basic-user and system:public-info-viewer allow, and nothing changes. So does a deputy, who may act as an
-// administrator to list Pods. REQUESTS=100000 asks more, SEED=7 other things.
+// Fuzzes authorization with random requests from an anonymous client and from a user without
+// bindings. They must get only what system:discovery, system:basic-user and
+// system:public-info-viewer allow, and must change nothing. A third user may impersonate an
+// administrator only to list Pods. Set REQUESTS=100000 to send more requests, or SEED=7 to send
+// different ones.
 import { writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -55,14 +57,18 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-/** Of all kinds and subresources, with and without a name, and of the pages. */
+/**
+ * Returns the non-resource paths and the paths of all resources and subresources, with and without
+ * a name.
+ */
 async function servedPaths(): Promise<readonly string[]> {
-  const { paths } = (await server.ask('/')).json as { paths: string[] }; // as: the index
+  // Safe because the root path returns the path index.
+  const { paths } = (await server.ask('/')).json as { paths: string[] };
   const found = new Set(paths);
   for (const place of paths.filter((path) => /^\/api(?:s\/[^/]+)?\/[^/]+$/.test(path))) {
     const { resources = [] } = (await server.ask(place)).json as {
       resources?: { name: string; namespaced: boolean }[];
-    }; // as: an APIResourceList
+    }; // Safe because the response is an APIResourceList.
     for (const { name, namespaced } of resources) {
       const [plural = '', subresource] = name.split('/');
       const tail = subresource === undefined ? '' : `/${subresource}`;
@@ -75,7 +81,7 @@ async function servedPaths(): Promise<readonly string[]> {
 
 interface Got {
   readonly code: number;
-  /** The first part of it. */
+  /** The response headers and the start of the body. */
   readonly text: string;
 }
 
@@ -98,7 +104,7 @@ const ask = ({ method, path, headers, body }: RandomRequest, who: Asking): Promi
       });
       response.once('close', end).once('error', end);
     });
-    // What is no request is refused without an answer to it.
+    // The server closes the connection without a response if the request is malformed.
     sent.once('error', () => {
       resolve({ code: 400, text: '' });
     });
@@ -110,22 +116,24 @@ const ask = ({ method, path, headers, body }: RandomRequest, who: Asking): Promi
   });
 
 const health = /^\/(?:healthz|livez|readyz|version\/?)$/;
-/** With how far back that may be read. */
+/** Includes /inspect/v1/moment, which reports how far back history can be read. */
 const discovery =
   /^\/(?:api(?:\/[^/]*)?|apis(?:\/[^/]*){0,2}|openapi(?:\/.*)?|inspect\/v1\/moment)\/?$/;
-/** What would be watched is missing: pages of the group, which are not found. */
+/** Watch and proxy paths without a resource. They count as discovery paths and return 404. */
 const nothingWatched = /^\/api(?:\/[^/]*|s\/[^/]*\/[^/]*)\/(?:watch|proxy)\/?$/;
 const questions =
   /^\/apis\/auth(?:orization\.k8s\.io\/v1\/selfsubject(?:access|rules)|entication\.k8s\.io\/v1\/selfsubject)reviews(?:\/|$)/;
 
-/** Without a name and a subresource nothing else is meant, whatever follows them. */
+/**
+ * With an empty name and subresource the request is a list, regardless of the segments that follow.
+ */
 const listOfPods = /^\/api\/v1(?:\/namespaces\/[^/]+)?\/pods(?:\/*|\/{3}.*)$/;
 
-/** The roles in other words than the server's. */
+/** An independent model of what the roles allow. */
 function isAllowed({ method, path: target }: RandomRequest, who: Asking): boolean {
   const [encoded = ''] = target.replace(/^https?:\/\/[^/]*/, '').split(/[?#]/);
   const plain = decodeURIComponent(encoded.replace(/^\/at\/\d+(?=\/|$)/, ''));
-  // In no namespace: so it would be anyway.
+  // An empty namespace is equivalent to no namespace.
   const path = plain.replace('/namespaces//', '/');
   if (who === 'deputy')
     return ['GET', 'HEAD'].includes(method) && listOfPods.test(path) && !target.includes('watch');
@@ -135,20 +143,24 @@ function isAllowed({ method, path: target }: RandomRequest, who: Asking): boolea
   return discovery.test(path) || nothingWatched.test(path);
 }
 
-/** 408: what does not begin as a request should, after another one on its connection. */
+/**
+ * The server returns 408 for a malformed request line that follows another request on the same
+ * connection.
+ */
 const refusals = new Set([400, 401, 403, 408]);
 
-/** All that is stored, but what servers write by themselves. */
+/** Returns all stored keys with their revisions, except for the Leases that servers renew. */
 async function stored(): Promise<readonly string[]> {
   const { json } = await server.ask('/inspect/v1/keys');
-  const { keys } = json as { keys: { key: string; modRevision: number }[] }; // as: its form
+  // Safe because /inspect/v1/keys returns this format.
+  const { keys } = json as { keys: { key: string; modRevision: number }[] };
   return keys
     .filter(({ key }) => !key.includes('/leases/'))
     .map(({ key, modRevision }) => `${key} ${modRevision}`);
 }
 
 it(
-  `${count} requests of who has no right to them change and tell nothing`,
+  `${count} random unauthorized requests neither change nor reveal data`,
   async () => {
     const paths = await servedPaths();
     expect(paths.length).toBeGreaterThan(200);

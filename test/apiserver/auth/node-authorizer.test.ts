@@ -1,4 +1,5 @@
-// What a kubelet may read: what the Pods on its node refer to, for as long as they are there.
+// Tests the Node authorizer: a kubelet may read the objects that its Pods reference while those
+// Pods exist.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
@@ -17,7 +18,7 @@ const secret = (name: string) => ({ apiVersion: 'v1', kind: 'Secret', name });
 const unrelated = { code: 403, message: expect.stringContaining('no relationship found') };
 
 describe('a node', () => {
-  it('reads the Secret of its Pod until the last one has gone', async () => {
+  it('can read a Secret until the last of its Pods that references it is deleted', async () => {
     await make('Secret', 'a');
     const volumes = [{ name: 's', secret: { secretName: 'a' } }];
     const spec = { nodeName: 'n1', volumes, containers: [{ name: 'c', image: 'i:1' }] };
@@ -35,7 +36,7 @@ describe('a node', () => {
     await expect(kubelet('n1').get(secret('a'))).rejects.toMatchObject(unrelated);
   });
 
-  it('reads a volume by its claim, and the Secret that opens it', async () => {
+  it('can read the PersistentVolume of a PVC that its Pod uses, and the Secret of that volume', async () => {
     await make('Secret', 'key');
     await make('PersistentVolume', 'v', {
       spec: {
@@ -57,7 +58,7 @@ describe('a node', () => {
     await expect(kubelet('n2').get(secret('key'))).rejects.toMatchObject(unrelated);
   });
 
-  it('lists and watches its own Pods alone', async () => {
+  it('can list only its own Pods', async () => {
     const own = { fieldSelector: 'spec.nodeName=n1' };
     expect((await kubelet('n1').list(pods, own)).items).toEqual([]);
     for (const options of [{}, { fieldSelector: 'spec.nodeName=n2' }])
@@ -68,7 +69,7 @@ describe('a node', () => {
       });
   });
 
-  it('may do what all nodes may, and others no more than before', async () => {
+  it('has the static node permissions only if it is in system:nodes', async () => {
     expect((await kubelet('n1').list({ apiVersion: 'v1', kind: 'Service' })).items).toBeDefined();
     await expect(
       kubelet('n1').list({ apiVersion: 'apps/v1', kind: 'Deployment' }),
@@ -77,7 +78,7 @@ describe('a node', () => {
   });
 });
 
-it('a question about access is asked with its selectors', async () => {
+it('SubjectAccessReview passes selectors to the authorizer', async () => {
   const ask = async (more: object) => {
     const spec = {
       ...{ user: 'system:node:n1', groups: ['system:nodes'] },
@@ -94,7 +95,7 @@ it('a question about access is asked with its selectors', async () => {
   expect(await ask({ fieldSelector: { requirements: [requirement] } })).toMatchObject({
     allowed: true,
   });
-  // The second is a name that every object has.
+  // `constructor` is an inherited property of every JavaScript object.
   for (const operator of ['Like', 'constructor']) {
     const unknown = { ...requirement, operator };
     expect(await ask({ fieldSelector: { requirements: [requirement, unknown] } })).toMatchObject({
@@ -105,7 +106,7 @@ it('a question about access is asked with its selectors', async () => {
   await expect(ask({ labelSelector: {} })).rejects.toMatchObject({ code: 422 });
 });
 
-it('a question about somebody of too many groups is refused', async () => {
+it('SubjectAccessReview rejects more than 10,000 groups and extra values', async () => {
   const groups = Array.from({ length: 5000 }, (_, at) => `g${at}`);
   const ask = (extra: object): Promise<unknown> =>
     cluster.client().create({

@@ -1,4 +1,5 @@
-// What a node is told that it may not do, in kube-apiserver's words; undefined: it may.
+// Tests the denial reasons of the Node authorizer, which match kube-apiserver. `undefined` means
+// that the request is allowed.
 import { expect, it } from '@jest/globals';
 import { NodeGraph } from '../../../apiserver/auth/authorization/node/node-graph.js';
 import { rules, type Question } from '../../../apiserver/auth/authorization/node/rules.js';
@@ -19,7 +20,7 @@ graph.setPod('default/mirror', {
   spec: { nodeName: 'n', volumes: [secret('wanted')] },
 });
 
-/** `VERB PLURAL[/SUBRESOURCE] [NAMESPACE/]NAME ?fieldSelector` */
+/** Authorizes a request written as `VERB PLURAL[/SUBRESOURCE] [NAMESPACE/]NAME ?fieldSelector`. */
 function told(asked: string): string | undefined {
   const [verb = '', kind = '', path = '', selector = ''] = asked.split(' ');
   const [plural = '', subresource = ''] = kind.split('/');

@@ -1,4 +1,4 @@
-// What a rule covers, and what of it somebody lacks who would give it away.
+// Tests RBAC rule matching and the privilege escalation check.
 import { describe, expect, it } from '@jest/globals';
 import type { Attributes } from '../../../apiserver/auth/authorization/authorizer.js';
 import { missingRules } from '../../../apiserver/auth/authorization/rbac/escalation-check.js';
@@ -8,7 +8,10 @@ import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js'
 const user = { name: 'anna', uid: '', groups: [], extra: {} };
 const rulesOf = (...rules: JsonObject[]) => readRules({ rules });
 
-/** `get pods/log x` in the core group, `list deployments.apps`, `get /healthz`. */
+/**
+ * Parses shorthand such as `get pods/log x` (core group), `list deployments.apps` or `get
+ * /healthz`.
+ */
 function asked(text: string): Attributes {
   const [verb = '', what = '', name = ''] = text.split(' ');
   if (what.startsWith('/')) return { user, verb, resource: undefined, path: what };
@@ -58,7 +61,7 @@ describe('rules', () => {
   const pods = { verbs: ['get'], apiGroups: [''], resources: ['pods'] };
   const all = { ...pods, resourceNames: [], nonResourceURLs: [] };
 
-  it('that differ by their names alone are one', () => {
+  it('that differ only in resourceNames are merged', () => {
     const named = Array.from({ length: 1_000 }, (_, i) => ({ ...pods, resourceNames: [`p${i}`] }));
     const other = { ...pods, verbs: ['list'] };
     const read = rulesOf(...named, other);
@@ -68,7 +71,7 @@ describe('rules', () => {
   });
 });
 
-describe('what somebody gives away', () => {
+describe('the escalation check', () => {
   const missing = (held: JsonObject[], given: JsonObject[]): readonly string[] => {
     const steps = missingRules(user, rulesOf(...held), rulesOf(...given));
     for (;;) {
@@ -79,7 +82,7 @@ describe('what somebody gives away', () => {
   const pods = { verbs: ['get', 'list'], apiGroups: [''], resources: ['pods'] };
   const all = { verbs: ['*'], apiGroups: ['*'], resources: ['*'] };
 
-  it('he must have: by one rule, by several together, or by a star', () => {
+  it('accepts permissions that are held through one rule, several rules or a wildcard', () => {
     expect(missing([all], [pods, all])).toEqual([]);
     expect(
       missing(
@@ -96,7 +99,7 @@ describe('what somebody gives away', () => {
   it.each([
     ['pods', 'pods/'],
     ['pods/log', 'pods/log/x'],
-  ])('is not covered by %s where it is %s', (held, given) => {
+  ])('does not treat %s as covering %s', (held, given) => {
     const [own, other] = [
       { ...pods, resources: [held] },
       { ...pods, resources: [given] },
@@ -105,7 +108,7 @@ describe('what somebody gives away', () => {
     expect(missing([other], [other])).toEqual([]);
   });
 
-  it('is told without what he has', () => {
+  it('reports only the permissions that are missing', () => {
     expect(
       missing([{ ...pods, verbs: ['get'] }], [{ ...pods, resources: ['pods', 'nodes'] }]),
     ).toEqual([
@@ -114,7 +117,7 @@ describe('what somebody gives away', () => {
     ]);
   });
 
-  it('for one name is not held by who has another, and held by who has all', () => {
+  it('covers a resource name by a rule without names, but not by a rule for another name', () => {
     const named = { ...pods, resourceNames: ['a'] };
     expect(missing([pods], [named])).toEqual([]);
     expect(missing([named], [pods])).toHaveLength(1);
@@ -123,11 +126,11 @@ describe('what somebody gives away', () => {
     ]);
   });
 
-  it('for all names is not held by who has the name that nothing has', () => {
+  it('does not treat the empty resource name as covering all names', () => {
     expect(missing([{ ...pods, resourceNames: [''] }], [pods])).toHaveLength(1);
   });
 
-  it('of more rights than can be looked at is refused in bounded time', () => {
+  it('rejects a rule with too many combinations in bounded time', () => {
     const many = (word: string): string[] => Array.from({ length: 2_000 }, (_, i) => `${word}${i}`);
     const huge = { verbs: many('v'), apiGroups: many('g'), resources: many('r') };
     const halves = [many('v').slice(0, 1_000), many('v').slice(1_000)];
@@ -136,7 +139,7 @@ describe('what somebody gives away', () => {
     expect(missing([], [huge]).length).toBeLessThan(1_100);
   });
 
-  it('is told in bounded length, however long its names are', () => {
+  it('bounds the length of its report for very long names', () => {
     const long = 'a'.repeat(1_000_000);
     const many = Array.from({ length: 900 }, (_, i) => `r${i}`);
     const textOf = (given: JsonObject): string => missing([pods], [given]).join('\n');
@@ -147,12 +150,12 @@ describe('what somebody gives away', () => {
     expect(missing([all], [{ ...pods, resourceNames: [long] }])).toEqual([]);
   });
 
-  it('of a resource with 100,000 verbs is looked through once for each', () => {
+  it('handles a rule with 100,000 verbs in linear time', () => {
     const verbs = Array.from({ length: 99_999 }, (_, i) => `v${i}`);
     expect(missing([pods], [{ ...pods, verbs }]).join().length).toBeLessThan(250_000);
   });
 
-  it('is compared with many rules of his in short steps', () => {
+  it('yields often when it compares against many held rules', () => {
     const held = Array.from({ length: 1_000 }, (_, i) => ({ ...pods, apiGroups: ['', `g${i}`] }));
     const given = { ...pods, verbs: Array.from({ length: 90_000 }, () => 'get'), resources: ['x'] };
     const steps = missingRules(user, rulesOf(...held), rulesOf(given));

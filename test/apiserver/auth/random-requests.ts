@@ -1,5 +1,5 @@
-// Requests of somebody who looks for a way in: paths of everything that is served, more often than not bent a little, with all
-// methods, and what clients may send along. The same seed, the same requests.
+// Generates seeded random requests for authorization fuzzing: served paths, usually mutated, with
+// random methods, queries, headers and bodies.
 import type { Random } from '../../simulation/random.js';
 
 export interface RandomRequest {
@@ -16,7 +16,7 @@ const methods = [
 
 type Bend = (path: string, random: Random, paths: readonly string[]) => string;
 
-/** At a slash, chosen by chance, something is put in. */
+/** Replaces a randomly chosen slash with `text`. */
 const atSlash =
   (text: string): Bend =>
   (path, random) => {

@@ -1,4 +1,4 @@
-// Who may do what, in a cluster with the default roles.
+// Tests RBAC authorization in a cluster with the default roles.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/index.js';
 import { testCluster } from '../../../apiserver/testing/index.js';
@@ -23,7 +23,7 @@ const binding = (name: string, roleName: string, user: string, namespace?: strin
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
 describe('a user', () => {
-  it('without a role may do nothing, and is told what he asked for', async () => {
+  it('without a binding is denied, with a message that describes the request', async () => {
     await expect(cluster.client('anna').list(secrets)).rejects.toMatchObject({
       code: 403,
       message:
@@ -31,7 +31,7 @@ describe('a user', () => {
     });
   });
 
-  it('may do what a binding gives, where it gives it, until it is taken back', async () => {
+  it('has the permissions of a RoleBinding only in its namespace and until it is deleted', async () => {
     const admin = cluster.client();
     const given = await admin.create(binding('anna', 'view', 'anna', 'default'));
     const anna = cluster.client('anna');
@@ -46,7 +46,7 @@ describe('a user', () => {
     await expect(anna.list({ ...maps, namespace: 'default' })).rejects.toMatchObject({ code: 403 });
   });
 
-  it('runs no commands in a pod with the right to read pods/exec', async () => {
+  it('needs create, not just get, on pods/exec to run a command', async () => {
     const admin = cluster.client();
     const rule = { apiGroups: [''], resources: ['pods/exec'] };
     await admin.create(role('reader', { ...rule, verbs: ['get'] }));
@@ -62,7 +62,7 @@ describe('a user', () => {
     await expect(anna.get()).rejects.toMatchObject({ code: 404 });
   });
 
-  it('gets no more by writing roles than he has', async () => {
+  it('cannot escalate privileges by writing roles or bindings', async () => {
     const admin = cluster.client();
     const roles = { apiGroups: [rbac], resources: ['clusterroles', 'clusterrolebindings'] };
     const writing = ['get', 'create', 'update', 'patch'];
@@ -94,11 +94,11 @@ describe('a user', () => {
     await admin.create(role('binder', { ...roles, verbs: ['bind'], resourceNames: ['view'] }));
     await admin.create(binding('binder', 'binder', 'anna'));
     expect(await anna.create(binding('allowed', 'view', 'otto'))).toBeDefined();
-    // A name is one of what is there.
+    // A create request has no name in its path, so resourceNames cannot match it.
     await admin.create(role('escalator', { ...roles, verbs: ['escalate'], resourceNames: ['x'] }));
     await admin.create(binding('escalator', 'escalator', 'anna'));
     await expect(anna.create(role('x', reading))).rejects.toMatchObject({ code: 403 });
-    // Who applies it names it in the path.
+    // An apply request has the name in its path.
     expect(await anna.apply(role('x', reading), { dryRun: true })).toBeDefined();
     await expect(anna.apply(role('y', reading))).rejects.toMatchObject({ code: 403 });
     await admin.create(role('x'));
@@ -106,7 +106,7 @@ describe('a user', () => {
   });
 });
 
-it('nobody is told the rules of a Role that he names as if it were a ClusterRole', async () => {
+it('does not reveal the rules of a Role that is referenced as a ClusterRole', async () => {
   const admin = cluster.client();
   const metadata = { name: 'hidden', namespace: 'default' };
   const rules = [{ apiGroups: [''], resources: ['secrets'], verbs: ['get'] }];
@@ -121,7 +121,7 @@ it('nobody is told the rules of a Role that he names as if it were a ClusterRole
   });
 });
 
-it('whoever may only change things makes none by changing what is not there', async () => {
+it('requires the create verb to create an object through apply or update', async () => {
   const admin = cluster.client();
   const kinds = { apiGroups: ['', 'coordination.k8s.io'], resources: ['configmaps', 'leases'] };
   await admin.create(role('changer', { ...kinds, verbs: ['get', 'patch', 'update'] }));
@@ -133,7 +133,7 @@ it('whoever may only change things makes none by changing what is not there', as
     message: expect.stringContaining(`User "anna" cannot create resource "${plural}"`),
   });
   await expect(anna.apply({ ...maps, metadata })).rejects.toMatchObject(refused('configmaps'));
-  // One that is gone is told as that.
+  // A UID refers to a deleted object, so the result is a conflict.
   const gone = { ...maps, metadata: { ...metadata, uid: 'a' } };
   await expect(anna.apply(gone)).rejects.toMatchObject({ code: 409 });
   const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata };
@@ -142,10 +142,10 @@ it('whoever may only change things makes none by changing what is not there', as
   expect(await anna.apply({ ...maps, metadata })).toBeDefined();
 });
 
-/** The API leaves an empty list out. */
+/** The API omits empty lists. */
 const rulesOf = (rules: readonly object[] | undefined): readonly object[] => rules ?? [];
 
-it('who has more rules than anybody reads is told of some', async () => {
+it('SelfSubjectRulesReview is marked incomplete above 2 MiB', async () => {
   const admin = cluster.client();
   const review = (): Promise<KubeObject> =>
     cluster.client('otto').create<KubeObject>({
@@ -168,7 +168,7 @@ it('who has more rules than anybody reads is told of some', async () => {
 });
 
 describe('roles', () => {
-  it('that are gathered from others follow them', async () => {
+  it('with an aggregationRule track the roles that they select', async () => {
     const admin = cluster.client();
     const labels = { 'example.com/into-all': 'true' };
     const reading = { verbs: ['get'], apiGroups: ['example.com'], resources: ['widgets'] };
@@ -182,10 +182,10 @@ describe('roles', () => {
   });
 });
 
-it('of many who have thousands of rules a few are judged in a turn', async () => {
+it('limits decisions per event-loop iteration for a user with thousands of rules', async () => {
   const admin = cluster.client();
   const verbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete'];
-  // No two alike: those would be one.
+  // The rules are distinct, because identical ones would be merged.
   const rules = Array.from({ length: 4_000 }, (_, at) => ({
     ...{ apiGroups: [''], resources: ['secrets'], resourceNames: ['other'] },
     verbs: Array.from(at.toString(7), (digit) => verbs[Number(digit)]),

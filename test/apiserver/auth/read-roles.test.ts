@@ -1,4 +1,4 @@
-// The rules of roles, read when somebody asks, and how many are kept.
+// Tests the lazy parsing of role rules and the size limit of their cache.
 import { expect, it } from '@jest/globals';
 import { ReadRoles, wordsOf } from '../../../apiserver/auth/authorization/rbac/role-rule-cache.js';
 import { RoleBook } from '../../../apiserver/auth/authorization/rbac/rbac-index.js';
@@ -8,7 +8,7 @@ import { SteppedClock } from '../../support/stepped-clock.js';
 const clock = new SteppedClock(0);
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 
-/** Counts how often it is read. */
+/** A stored Role that counts how often it is read. */
 class Stored {
   reads = 0;
   sizeBytes = 100;
@@ -25,7 +25,7 @@ class Stored {
   }
 }
 
-it('roles are read once, as long as there is room for their rules, and again after they were written', () => {
+it('parses a role once, and again only after eviction or an update', () => {
   const [first, second, third] = [new Stored('get'), new Stored('list'), new Stored('watch')];
   const roles = new ReadRoles(clock, 20);
   roles.set('first', first);
@@ -47,7 +47,7 @@ it('roles are read once, as long as there is room for their rules, and again aft
   expect(roles.get('third')).toBeUndefined();
 });
 
-it('a role larger than all the room is still read, and what is no role allows nothing', () => {
+it('parses a role that exceeds the cache size, and treats an unreadable role as empty', () => {
   const roles = new ReadRoles(clock, 5);
   roles.set('large', new Stored('get', 'list', 'watch'));
   expect(roles.get('large')).toHaveLength(1);
@@ -58,7 +58,7 @@ it('a role larger than all the room is still read, and what is no role allows no
   expect(roles.get('broken')).toEqual([]);
 });
 
-it('a few long words take as much room as many short ones', () => {
+it('accounts for the byte size of a role as well as its number of strings', () => {
   const roles = new ReadRoles(clock, 20);
   const [first, second] = [new Stored('get'), new Stored('list')];
   first.sizeBytes = second.sizeBytes = 600;
@@ -68,7 +68,7 @@ it('a few long words take as much room as many short ones', () => {
   expect([first.reads, second.reads]).toEqual([2, 1]);
 });
 
-it('large roles are read one after the other, with a rest, and once for all who wait', async () => {
+it('parses large roles one at a time, with a pause, and once for all waiters', async () => {
   class Large extends Stored {
     override sizeBytes = 1_000_000;
     override read(): KubeObject {
@@ -91,7 +91,7 @@ it('large roles are read one after the other, with a rest, and once for all who 
   expect([first.reads, second.reads]).toEqual([1, 1]);
 });
 
-it('who waited for a role may have lost it meanwhile', () => {
+it('detects that a binding was revoked while a decision waited for its role', () => {
   const book = new RoleBook(clock);
   const roleRef = { kind: 'Role', name: 'a' };
   const binding = (name: string): KubeObject => ({

@@ -1,4 +1,4 @@
-// Rights that come and go while a decision waits for a large role to be read.
+// Tests RBAC changes that occur while a decision waits for a large role to be parsed.
 import { expect, it } from '@jest/globals';
 import { Rbac, type Followed } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
 import type { Told } from '../../../apiserver/storage/informer.js';
@@ -19,7 +19,7 @@ const binding = (kind: string, name: string) => ({
 
 type Tell = (plural: string, path: string, before?: object, after?: object) => void;
 
-/** As if it followed the caches of a cluster. */
+/** Starts an RBAC authorizer on fake watch caches. */
 async function start(): Promise<{ rbac: Rbac; tell: Tell }> {
   const listeners = new Map<string, (change: Told) => void>();
   const cacheOf = (plural: string) => ({
@@ -33,19 +33,20 @@ async function start(): Promise<{ rbac: Rbac; tell: Tell }> {
     catalog: { find: (_group: string, _version: string, plural: string) => plural },
     caches: { clock, for: cacheOf },
     signal: new AbortController().signal,
-  } as unknown as Followed); // as: no more of them is looked at
+  } as unknown as Followed); // Safe because the authorizer uses only these members.
   await rbac.powerless([]);
   const entryOf = (object: object | undefined, sizeBytes: number) =>
     object && { sizeBytes, read: () => object };
   const tell: Tell = (plural, path, before, after) => {
     const sizeBytes = path.endsWith('large') ? 100_000 : 100;
     const change = { path, before: entryOf(before, sizeBytes), after: entryOf(after, sizeBytes) };
-    listeners.get(plural)?.(change as unknown as Told); // as: no more of it is looked at
+    // Safe because the authorizer reads only these fields.
+    listeners.get(plural)?.(change as unknown as Told);
   };
   return { rbac, tell };
 }
 
-it('who is given a right anew before the old one is taken has it all the time', async () => {
+it('keeps allowing a request if a new binding is created before the old one is deleted', async () => {
   const { rbac, tell } = await start();
   tell('roles', 'team/large', undefined, role(['watch']));
   for (const name of ['reader', 'other']) tell('clusterroles', name, undefined, role(['get']));
@@ -60,7 +61,7 @@ it('who is given a right anew before the old one is taken has it all the time', 
   expect(await rbac.authorize(asked)).toMatchObject({ allowed: false });
 });
 
-it('whoever fills the room for Roles holds up nobody who has a large ClusterRole', async () => {
+it('does not evict a large ClusterRole when Roles fill their cache', async () => {
   const { rbac, tell } = await start();
   tell('clusterroles', 'large', undefined, role(['get']));
   tell('clusterrolebindings', 'all', undefined, binding('ClusterRole', 'large'));

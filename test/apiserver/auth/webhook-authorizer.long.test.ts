@@ -1,4 +1,4 @@
-// A program elsewhere that is asked what users may do.
+// Tests webhook authorization, AuthorizationConfiguration and ABAC.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -57,7 +57,7 @@ const textOf = (webhooks: readonly object[], ...others: readonly object[]): stri
   });
 
 describe('a webhook', () => {
-  it('is asked once for a while, with what was narrowed, and RBAC after it', async () => {
+  it('receives selectors, has its decisions cached and is followed by RBAC', async () => {
     webhook.answer = ({ user }) => (user === 'anna' ? yes : unknown);
     const cluster = await start({
       authorizationMode: ['Webhook', 'RBAC'],
@@ -83,13 +83,13 @@ describe('a webhook', () => {
     await expect(cluster.client('otto').list(maps)).rejects.toMatchObject({ code: 403 });
   });
 
-  it('that says no is the last to be asked', async () => {
+  it('that denies a request ends the authorizer chain', async () => {
     webhook.answer = () => ({ allowed: false, denied: true, reason: 'never' });
     const always = { type: 'AlwaysAllow', name: 'all' };
     const cluster = await start({ authorizationConfig: configOf([{}], always) });
     const refusal = { message: expect.stringContaining('at the cluster scope: never') };
     await expect(cluster.client('anna').list(maps)).rejects.toMatchObject(refusal);
-    // Also when it does not say what its answer is, and others would be asked if it failed.
+    // The denial also holds if the response has no kind and failurePolicy is NoOpinion.
     webhook.namesKind = false;
     const other = await start({
       authorizationConfig: configOf([{ failurePolicy: 'NoOpinion' }], always),
@@ -98,7 +98,7 @@ describe('a webhook', () => {
     webhook.namesKind = true;
   });
 
-  it('that says no in a way nobody can read is not passed over', async () => {
+  it('that sends a malformed denial is not skipped', async () => {
     webhook.answer = () => ({ denied: 'true' });
     const always = { type: 'AlwaysAllow', name: 'all' };
     const cluster = await start({ authorizationConfig: configOf([{}], always) });
@@ -107,7 +107,7 @@ describe('a webhook', () => {
     });
   });
 
-  it('is asked only when its conditions hold, and those after it follow', async () => {
+  it('is called only if its match conditions are true', async () => {
     webhook.answer = () => yes;
     const matchConditions = [
       { expression: 'has(request.resourceAttributes)' },
@@ -118,7 +118,7 @@ describe('a webhook', () => {
     await expect(cluster.client('otto').list(maps)).rejects.toMatchObject({ code: 403 });
   });
 
-  it('is not kept from others by somebody who asks for much', async () => {
+  it('is shared fairly when one user sends many requests', async () => {
     webhook.answer = () => yes;
     const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
     const listMuch = (label: string, length: number): readonly Promise<unknown>[] =>
@@ -133,7 +133,7 @@ describe('a webhook', () => {
     expect(asked.indexOf('anna')).toBeLessThan(100);
   });
 
-  it('is asked about somebody in the place of who asks, and not in his', async () => {
+  it('charges a SubjectAccessReview to the requester, not to the user under review', async () => {
     webhook.answer = () => yes;
     const cluster = await start({ authorizationConfig: configOf([{ timeout: '30s' }]) });
     const ask = (at: number): Promise<unknown> =>
@@ -153,7 +153,7 @@ describe('a webhook', () => {
     expect((await cluster.client('anna').list(maps)).items).toBeDefined();
   });
 
-  it('does not go on about a request whose client has left, nor does that keep its seat', async () => {
+  it('call is canceled, and its seat released, when the client disconnects', async () => {
     const server = await TestServer.start([
       `--authorization-config=${configOf([{ timeout: '30s' }])}`,
     ]);
@@ -175,7 +175,7 @@ describe('a webhook', () => {
     await server.stop();
   });
 
-  it('that does not answer decides by its failure policy', async () => {
+  it('that times out is handled according to its failurePolicy', async () => {
     webhook.answer = () => undefined;
     const always = { type: 'AlwaysAllow', name: 'all' };
     const quick = { timeout: '50ms' };
@@ -190,7 +190,7 @@ describe('a webhook', () => {
   });
 });
 
-it('is told all of who asks for a certificate that nobody has to approve', async () => {
+it('CSR auto-approval sends the extra values of the requester to the webhook', async () => {
   const node = 'system:node:n1';
   const asked = new Promise<AskedSpec>((resolve) => {
     webhook.answer = (spec) => {
@@ -215,7 +215,7 @@ it('is told all of who asks for a certificate that nobody has to approve', async
   expect(await asked).toMatchObject({ user: node, extra: { scopes: ['few'] } });
 });
 
-it('a file that changes is read again, and one that is wrong is not followed', async () => {
+it('reloads a changed configuration file and ignores an invalid one', async () => {
   const told = new EventEmitter();
   const path = configOf([], { type: 'AlwaysDeny', name: 'none' });
   const log = ({ message }: LogLine): void => void told.emit(message);
@@ -236,7 +236,7 @@ it('a file that changes is read again, and one that is wrong is not followed', a
   expect((await list()).items).toBeDefined();
 });
 
-it('ABAC goes by its file of policies', async () => {
+it('ABAC authorizes according to its policy file', async () => {
   const path = join(folder, 'policies.jsonl');
   const apiVersion = 'abac.authorization.kubernetes.io/v1beta1';
   const spec = { user: 'anna', namespace: '*', resource: 'configmaps', apiGroup: '*' };
@@ -265,6 +265,6 @@ it.each([
   [{ matchConditions: [{ expression: 'request.usr' }] }, "undefined field 'usr'"],
   [{ matchConditions: [{ expression: '1' }] }, 'must evaluate to bool but got int'],
   [{ conections: {} }, 'unknown field "authorizers[0].webhook.conections"'],
-])('a configuration with %j ends the start', async (more, message) => {
+])('a configuration with %j fails startup', async (more, message) => {
   await expect(start({ authorizationConfig: configOf([more]) })).rejects.toThrow(message);
 });

@@ -1,4 +1,5 @@
-// What claims are filled from: a claim says it in an old and a new field, a template of claims as it was written.
+// Tests dataSource and dataSourceRef, which are synchronized in a PVC but not in a volume claim
+// template, and updates to the storage class of a PVC.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk } from '../../support/rest-fixture.js';
@@ -28,21 +29,22 @@ const set = (spec: JsonObject): JsonObject => ({
   },
 });
 
-it('a claim has both', async () => {
+it('copies dataSource to dataSourceRef in a PVC', async () => {
   const body = { metadata: { name: 'c' }, spec: claim };
   const { object } = await desk.ask('create', { resource: 'persistentvolumeclaims', body });
   expect(object['spec']).toEqual({ ...claim, dataSourceRef: dataSource });
 });
 
-it('a template of claims has what it was given', async () => {
+it('leaves a volumeClaimTemplate as submitted', async () => {
   const { object } = await desk.ask('create', { ...sets, body: set(claim), query: 'dryRun=All' });
   expect(object).toHaveProperty('spec.volumeClaimTemplates.0.spec', claim);
 });
 
-it('a StatefulSet from a version that wrote both there takes its manifest again', async () => {
+it('accepts the original manifest for a StatefulSet that was stored with both fields', async () => {
   const { object } = await desk.ask('create', { ...sets, body: set(claim), query: 'dryRun=All' });
-  const spec = object['spec'] as JsonObject; // as: it was made above
-  const [template] = spec['volumeClaimTemplates'] as JsonObject[]; // as: likewise
+  const spec = object['spec'] as JsonObject; // Safe because the StatefulSet was created above.
+  // Safe because the StatefulSet has one template.
+  const [template] = spec['volumeClaimTemplates'] as JsonObject[];
   const volumeClaimTemplates = [{ ...template, spec: { ...claim, dataSourceRef: dataSource } }];
   await storeAsIs(desk, sets, { spec: { ...spec, volumeClaimTemplates } }, 'db');
   const changed = await desk.ask('update', { ...sets, name: 'db', body: set(claim) });
@@ -51,7 +53,7 @@ it('a StatefulSet from a version that wrote both there takes its manifest again'
   expect((await desk.refusal('update', { ...sets, name: 'db', body: other })).code).toBe(422);
 });
 
-it('a claim without a class may get one, one that wants none may not', async () => {
+it('allows setting storageClassName on a PVC if it is unset, but not if it is empty', async () => {
   const claims = { resource: 'persistentvolumeclaims' };
   for (const [name, spec] of [
     ['unsaid', claim],
@@ -73,17 +75,20 @@ it.each<[string | undefined, string | null, string | undefined, number]>([
   ['', '', 'cheap', 422],
   ['gold', 'gold', 'gold', 200],
   ['gold', null, 'gold', 200],
-])('a claim annotated with the class %j, then %j, and naming %j', async (was, is, named, code) => {
-  const annotated = (name: string | null | undefined) => ({
-    annotations: { 'volume.beta.kubernetes.io/storage-class': name },
-  });
-  const claims = { resource: 'persistentvolumeclaims' };
-  const body = { metadata: { generateName: 'c', ...annotated(was) }, spec: claim };
-  const { name = '' } = (await desk.create({ ...claims, body })).metadata;
-  const patch = {
-    ...{ ...claims, name, contentType: 'application/merge-patch+json' },
-    body: { metadata: annotated(is), spec: { storageClassName: named } },
-  };
-  const answer = await (code === 200 ? desk.ask('patch', patch) : desk.refusal('patch', patch));
-  expect(answer.code).toBe(code);
-});
+])(
+  'validates a PVC class annotation change from %j to %j with storageClassName %j',
+  async (was, is, named, code) => {
+    const annotated = (name: string | null | undefined) => ({
+      annotations: { 'volume.beta.kubernetes.io/storage-class': name },
+    });
+    const claims = { resource: 'persistentvolumeclaims' };
+    const body = { metadata: { generateName: 'c', ...annotated(was) }, spec: claim };
+    const { name = '' } = (await desk.create({ ...claims, body })).metadata;
+    const patch = {
+      ...{ ...claims, name, contentType: 'application/merge-patch+json' },
+      body: { metadata: annotated(is), spec: { storageClassName: named } },
+    };
+    const answer = await (code === 200 ? desk.ask('patch', patch) : desk.refusal('patch', patch));
+    expect(answer.code).toBe(code);
+  },
+);

@@ -21,8 +21,8 @@ const make = (name: string, spec: object = {}): Promise<KubeObject> =>
 const ipOf = (service: KubeObject): string =>
   (service['spec'] as JsonObject)['clusterIP'] as string;
 
-describe('addresses and ports', () => {
-  it('are given out once each, however many ask at the same time', async () => {
+describe('cluster IPs and node ports', () => {
+  it('are unique under concurrent creates', async () => {
     const made = await Promise.all(
       Array.from({ length: 100 }, (_, i) => make(`s${i}`, { type: 'NodePort' })),
     );
@@ -34,7 +34,7 @@ describe('addresses and ports', () => {
     ).toEqual(made.map(ipOf).sort());
   });
 
-  it('that the caller names go to the first who asks', async () => {
+  it('that a client specifies go to the first request', async () => {
     const spec = { clusterIP: '10.0.0.12' };
     const results = await Promise.allSettled([make('one', spec), make('two', spec)]);
     expect(results.map((result) => result.status).sort()).toEqual(['fulfilled', 'rejected']);
@@ -46,7 +46,7 @@ describe('addresses and ports', () => {
     expect(error.message).toContain('provided IP is already allocated');
   });
 
-  it('come back when the service goes, or no longer needs them', async () => {
+  it('are released when the Service is deleted or no longer needs them', async () => {
     await make('one', { clusterIP: '10.0.0.12' });
     await desk.ask('delete', { ...services, name: 'one' });
     const again = await make('two', { clusterIP: '10.0.0.12', type: 'NodePort' });
@@ -72,7 +72,7 @@ describe('addresses and ports', () => {
     expect(kvs).toEqual([]);
   });
 
-  it('are not taken by a dry run', async () => {
+  it('are not allocated by a dry run', async () => {
     await desk.create({
       ...services,
       query: 'dryRun=All',
@@ -81,7 +81,7 @@ describe('addresses and ports', () => {
     expect(ipOf(await make('real', { clusterIP: '10.0.0.12' }))).toBe('10.0.0.12');
   });
 
-  it('stay with their service when somebody deletes the IPAddress', async () => {
+  it('stay allocated if the IPAddress is deleted', async () => {
     await startControllers({ rest: desk.deps, signal: desk.signal }, ownControllers);
     const addresses = { resource: 'ipaddresses', group: 'networking.k8s.io' };
     const held = ipOf(await make('one'));
@@ -98,7 +98,7 @@ describe('addresses and ports', () => {
     expect(await found()).toEqual([]);
   });
 
-  it('come back with the next term when they were lost while nobody led', async () => {
+  it('are repaired when the controllers start if their allocations were lost', async () => {
     const held = ipOf(
       await make('one', { type: 'NodePort', ports: [{ port: 80, nodePort: 30_001 }] }),
     );
@@ -117,7 +117,7 @@ describe('addresses and ports', () => {
     );
   });
 
-  it('are nobody’s when their service goes while its IPAddress is brought back', async () => {
+  it('do not leak if the Service is deleted while its IPAddress is being repaired', async () => {
     await desk.close();
     desk = await new Desk(undefined, distant).open();
     await startControllers({ rest: desk.deps, signal: desk.signal }, ownControllers);
@@ -129,7 +129,7 @@ describe('addresses and ports', () => {
         await desk.ask('delete', { ...services, name: service.metadata.name ?? '' });
       }),
     );
-    // Whoever brought one back is done when the next one is back.
+    // Once this IPAddress is restored, all earlier repairs have finished.
     const last = ipOf(await make('last'));
     await desk.ask('delete', { ...addresses, name: last });
     const listed = async (): Promise<string[]> => (await desk.list(addresses)).names;
@@ -137,7 +137,7 @@ describe('addresses and ports', () => {
     expect(await listed()).toEqual([last]);
   });
 
-  it('run out with an error that says so', async () => {
+  it('are reported as exhausted when the range is full', async () => {
     const all = await Promise.allSettled(Array.from({ length: 260 }, (_, i) => make(`s${i}`)));
     const refused = all.filter((result) => result.status === 'rejected');
     expect(refused.length).toBe(260 - 254);

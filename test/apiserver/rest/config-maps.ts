@@ -1,4 +1,4 @@
-// ConfigMaps as a program gives them to the local client.
+// ConfigMap builders for the local client tests.
 
 export const configMaps = { apiVersion: 'v1', kind: 'ConfigMap' };
 export const map = (name: string, data: Record<string, string> = {}, labels = {}) => ({

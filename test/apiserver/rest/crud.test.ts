@@ -9,14 +9,14 @@ const map = (name: string, data: Record<string, string> = {}): object => ({
   data,
 });
 
-describe('one object', () => {
+describe('an object', () => {
   let desk: Desk;
   beforeEach(async () => {
     desk = await new Desk().open();
   });
   afterEach(() => desk.close());
 
-  it('is created with uid, time, namespace and resourceVersion, and is stored under its key', async () => {
+  it('is created with UID, creationTimestamp, namespace and resourceVersion under its storage key', async () => {
     const made = await desk.create({ ...configMaps, body: map('a', { x: '1' }) });
     expect(made.metadata).toMatchObject({
       name: 'a',
@@ -36,7 +36,7 @@ describe('one object', () => {
     expect(made.metadata.name).toMatch(/^job-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
   });
 
-  it('is refused a second time', async () => {
+  it('cannot be created twice', async () => {
     await desk.create({ ...configMaps, body: map('a') });
     const error = await desk.refusal('create', { ...configMaps, body: map('a') });
     expect([error.code, error.reason, error.message]).toEqual([
@@ -46,7 +46,7 @@ describe('one object', () => {
     ]);
   });
 
-  it('is not found, by name', async () => {
+  it('that does not exist returns 404 with its name', async () => {
     const error = await desk.refusal('get', { ...configMaps, name: 'none' });
     expect([error.code, error.message]).toEqual([404, 'configmaps "none" not found']);
   });
@@ -60,7 +60,7 @@ describe('one object', () => {
     expect([error.code, error.message]).toEqual([404, 'namespaces "nowhere" not found']);
   });
 
-  it('lists every violation in one 422', async () => {
+  it('that is invalid returns all errors in one 422', async () => {
     const error = await desk.refusal('create', {
       ...configMaps,
       body: { metadata: { name: 'Bad_Name', labels: { 'a b': 'c' } } },
@@ -101,7 +101,7 @@ describe('one object', () => {
     expect(patch.object).toEqual(made);
   });
 
-  it('is refused when its name or namespace is not the URL’s', async () => {
+  it('is rejected if its name or namespace differs from the URL', async () => {
     await desk.create({ ...configMaps, body: map('a') });
     const name = await desk.refusal('update', { ...configMaps, name: 'a', body: map('b') });
     expect(name.message).toBe('the name of the object (b) does not match the name on the URL (a)');
@@ -114,7 +114,7 @@ describe('one object', () => {
     );
   });
 
-  it('leaves no trace of a dry run', async () => {
+  it('is not changed by a dry run', async () => {
     const made = await desk.create({ ...configMaps, body: map('a', { x: '1' }) });
     await desk.create({ ...configMaps, query: 'dryRun=All', body: map('b') });
     const patch = { body: { data: { x: '2' } }, contentType: 'application/merge-patch+json' };
@@ -127,7 +127,7 @@ describe('one object', () => {
     expect(exists.reason).toBe('AlreadyExists');
   });
 
-  it('may say a resourceVersion in a dry run: nothing is stored that it could contradict', async () => {
+  it('may have a resourceVersion on create only in a dry run', async () => {
     const versioned = { ...map('a'), metadata: { name: 'a', resourceVersion: '5' } };
     const made = await desk.create({ ...configMaps, query: 'dryRun=All', body: versioned });
     expect(made.metadata.name).toBe('a');
@@ -135,7 +135,7 @@ describe('one object', () => {
     expect(refused.message).toBe('resourceVersion should not be set on objects to be created');
   });
 
-  it('goes at once, with a Status that names it', async () => {
+  it('without finalizers is deleted immediately, with a Status that identifies it', async () => {
     const made = await desk.create({ ...configMaps, body: map('a') });
     const { code, object } = await desk.ask('delete', { ...configMaps, name: 'a' });
     expect([code, object]).toEqual([
@@ -151,7 +151,7 @@ describe('one object', () => {
     expect((await desk.list(configMaps)).names).toEqual([]);
   });
 
-  it('waits for its finalizers, and goes with the last of them', async () => {
+  it('with finalizers is deleted when the last one is removed', async () => {
     const body = { metadata: { name: 'a', finalizers: ['example.com/hold'] } };
     await desk.create({ ...configMaps, body });
     const { object } = await desk.ask('delete', { ...configMaps, name: 'a' });
@@ -166,7 +166,7 @@ describe('one object', () => {
     expect((await desk.list(configMaps)).names).toEqual([]);
   });
 
-  it('honours the preconditions of a delete', async () => {
+  it('is not deleted if a precondition fails', async () => {
     const made = await desk.create({ ...configMaps, body: map('a') });
     const error = await desk.refusal('delete', {
       ...configMaps,
@@ -179,7 +179,7 @@ describe('one object', () => {
     ]);
   });
 
-  it('takes the garbage collector’s finalizer from the propagation policy', async () => {
+  it('gets the garbage collector finalizer for its propagation policy', async () => {
     await desk.create({ ...configMaps, body: map('a') });
     const body = { propagationPolicy: 'Foreground' };
     const { object } = await desk.ask('delete', { ...configMaps, name: 'a', body });
@@ -204,7 +204,7 @@ describe('one object', () => {
     expect((await desk.list(configMaps)).names).toEqual(['b']);
   });
 
-  it('is shown as it was by who deletes the collection', async () => {
+  it('is returned by deletecollection in its state before deletion', async () => {
     const made = await desk.create({
       ...configMaps,
       body: { metadata: { name: 'a', finalizers: ['example.com/hold'] } },
@@ -215,7 +215,7 @@ describe('one object', () => {
     expect((await desk.get({ ...configMaps, name: 'a' })).metadata.deletionTimestamp).toBeDefined();
   });
 
-  it('may not be larger than a store request', async () => {
+  it('is rejected with 413 if it exceeds the store request limit', async () => {
     const error = await desk.refusal('create', {
       resource: 'endpoints',
       body: {
@@ -238,7 +238,7 @@ describe('one object', () => {
     ]);
   });
 
-  it('may not have more lists than a store request, though there is hardly a comma', async () => {
+  it('is rejected with 413 if it has too many nested arrays, even with few commas', async () => {
     const lists = `${'['.repeat(20)}${']'.repeat(20)},`.repeat(45_000);
     const error = await desk.refusal('create', {
       ...configMaps,
@@ -257,7 +257,7 @@ describe('one object', () => {
     );
   });
 
-  it('refuses another kind in the body', async () => {
+  it('is rejected if the body has a different kind', async () => {
     const error = await desk.refusal('create', {
       resource: 'namespaces',
       body: { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'x' } },
@@ -270,7 +270,7 @@ describe('one object', () => {
     );
   });
 
-  it('is applied: created, then merged, then in conflict', async () => {
+  it('is created by apply, unchanged by the same apply, and conflicts with another manager', async () => {
     const ask = {
       ...configMaps,
       name: 'a',

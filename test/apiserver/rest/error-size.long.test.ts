@@ -1,4 +1,5 @@
-// However much is wrong with an object, the answer that says so is small, and found in about one walk.
+// Checks that the error response stays small and is produced in about one traversal, however many
+// errors an object has.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
@@ -20,7 +21,7 @@ afterAll(() => desk.close());
 const refusal = async (resource: string, body: JsonObject): Promise<string> =>
   JSON.stringify((await desk.refusal('create', { resource, body })).toStatus());
 
-describe('the answer to an object', () => {
+describe('the error response for an object', () => {
   const configMap = { apiVersion: 'v1', kind: 'ConfigMap' };
   const controller = { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: 'a', controller: true };
   it.each<[string, JsonObject]>([
@@ -39,7 +40,7 @@ describe('the answer to an object', () => {
     expect(answer.length).toBeLessThan(answerBytesMax);
   });
 
-  it('with 10,000 empty containers is small, and no failure of the server', async () => {
+  it('with 10,000 empty containers is small and is not a server error', async () => {
     const containers = Array.from({ length: 10_000 }, () => ({}));
     const answer = await refusal('pods', { metadata: { name: 'a' }, spec: { containers } });
     expect(answer).toContain('spec.containers[0].name: Required value');
@@ -52,7 +53,7 @@ describe('the answer to an object', () => {
       invalidObject({ group: '', kind: 'A' }, 'a', checkCustom(value, schema)).toStatus(),
     );
 
-  it('whose items are none of 20,000 values is small, too', () => {
+  it('with 20,000 items outside a 20,000-value enum is small', () => {
     const items: SchemaNode = { type: 'string', enum: texts };
     const schema: SchemaNode = { type: 'object', properties: { a: { type: 'array', items } } };
     expect(checkCustom({ a: [...texts] }, schema)).toEqual([]);
@@ -62,7 +63,7 @@ describe('the answer to an object', () => {
     expect(answer.length).toBeLessThan(answerBytesMax);
   });
 
-  it('whose set repeats a value 20,000 times is small, too', () => {
+  it('with 20,000 duplicates in a set is small', () => {
     const list: SchemaNode = {
       type: 'array',
       items: { type: 'string' },
@@ -74,8 +75,8 @@ describe('the answer to an object', () => {
   });
 });
 
-describe('a schema of thousands of branches', () => {
-  it('is checked until the steps of one object are used up', () => {
+describe('a schema with thousands of branches', () => {
+  it('is validated only until the per-object cost budget is exhausted', () => {
     const names = Array.from({ length: 2_000 }, (_, index) => `member-${index}`);
     const anyOf = names.map(() => ({ required: names }));
     const schema: SchemaNode = {

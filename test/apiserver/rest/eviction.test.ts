@@ -1,4 +1,4 @@
-// Evictions: deletions that ask the disruption budgets first.
+// Tests the eviction subresource, which checks PodDisruptionBudgets before it deletes a Pod.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk } from '../../support/rest-fixture.js';
@@ -41,7 +41,7 @@ describe('eviction', () => {
     expect((await desk.list(pods)).names).toEqual([]);
   });
 
-  it('may be of the version that older clients send', async () => {
+  it('accepts policy/v1beta1', async () => {
     await pod('p');
     const body = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'p' } };
     expect((await desk.ask('create', { ...eviction, body })).code).toBe(201);
@@ -52,7 +52,7 @@ describe('eviction', () => {
     expect(other.code).toBe(400);
   });
 
-  it('tells a pod that runs on a node why it is to end', async () => {
+  it('adds the DisruptionTarget condition to a scheduled Pod', async () => {
     await pod('p');
     const target = { target: { kind: 'Node', name: 'n' } };
     const binding = { metadata: { name: 'p' }, ...target };
@@ -60,7 +60,8 @@ describe('eviction', () => {
     await desk.ask('create', { ...eviction, body: { metadata: { name: 'p' } } });
     const { metadata, status } = await desk.get({ ...pods, name: 'p' });
     expect(metadata.deletionGracePeriodSeconds).toBe(30);
-    const { conditions } = status as { conditions: JsonObject[] }; // as: a pod's
+    // Safe because this is a Pod status.
+    const { conditions } = status as { conditions: JsonObject[] };
     expect(conditions.at(-1)).toMatchObject({
       type: 'DisruptionTarget',
       status: 'True',
@@ -68,7 +69,7 @@ describe('eviction', () => {
     });
   });
 
-  it('is refused while the budget is spent, and spends one when there is room', async () => {
+  it('is rejected if no disruptions are allowed, and otherwise decrements disruptionsAllowed', async () => {
     await pod('p');
     await running('p');
     const spec = { minAvailable: 1, selector: { matchLabels: { app: 'web' } } };
@@ -102,8 +103,8 @@ describe('eviction', () => {
   });
 });
 
-describe('evictions at the same time', () => {
-  it('never take more pods than the budget allows, nor a disruption without a pod', async () => {
+describe('concurrent evictions', () => {
+  it('never exceed the budget and consume one disruption per evicted Pod', async () => {
     const budgets = { resource: 'poddisruptionbudgets', group: 'policy' };
     const names = Array.from({ length: 12 }, (_, index) => `p${index}`);
     for (const name of names) {
@@ -138,7 +139,8 @@ describe('evictions at the same time', () => {
     const { names: left } = await desk.list(pods);
     expect(left).toHaveLength(8);
     expect(answers.filter((answer) => answer.status === 'fulfilled')).toHaveLength(4);
-    const spent = (await desk.get(budget))['status'] as { disruptedPods: object }; // as: set above
+    // Safe because the status was set above.
+    const spent = (await desk.get(budget))['status'] as { disruptedPods: object };
     expect(spent).toMatchObject({ disruptionsAllowed: 0 });
     expect(Object.keys(spent.disruptedPods).sort()).toEqual(
       names.filter((name) => !left.includes(name)).sort(),

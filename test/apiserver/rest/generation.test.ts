@@ -1,4 +1,4 @@
-// What an update may change of an event, and what counts as a new generation.
+// Tests which updates increment metadata.generation, and which fields of an Event are mutable.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk } from '../../support/rest-fixture.js';
@@ -21,7 +21,7 @@ describe('an update', () => {
     return found;
   };
 
-  it('of metadata counts where controllers look at it', async () => {
+  it('of Deployment annotations or EndpointSlice labels increments the generation', async () => {
     const labels = { app: 'a' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'a', image: 'a' }] } };
     const spec = { selector: { matchLabels: labels }, template };
@@ -31,7 +31,7 @@ describe('an update', () => {
     expect(await generations('discovery.k8s.io', 'endpointslices', slice)).toEqual([2, 2]);
   });
 
-  it('of metadata does not count with the status', async () => {
+  it('of metadata through /status does not increment the generation', async () => {
     const deployments = { group: 'apps', resource: 'deployments' };
     const labels = { app: 'a' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'a', image: 'a' }] } };
@@ -45,7 +45,7 @@ describe('an update', () => {
     expect(object.metadata).toMatchObject({ generation: 1, annotations: { a: 'b' } });
   });
 
-  it('of a CSIDriver counts, though a new one has no generation but what its client says', async () => {
+  it('of a CSIDriver spec increments the generation, which create does not initialize', async () => {
     const drivers = { group: 'storage.k8s.io', resource: 'csidrivers' };
     const made = async (metadata: object) =>
       (await desk.create({ ...drivers, body: { metadata, spec: {} } })).metadata.generation;
@@ -60,7 +60,7 @@ describe('an update', () => {
     expect(await generationAfter({ spec: { podInfoOnMount: true } })).toBe(1);
   });
 
-  it('of a DaemonSet counts its templates in an annotation, as before apps/v1', async () => {
+  it('of a DaemonSet template increments the deprecated template generation annotation', async () => {
     const sets = { group: 'apps', resource: 'daemonsets', name: 'a' };
     const labels = { app: 'a' };
     const bodyOf = (image: string) => ({
@@ -80,13 +80,13 @@ describe('an update', () => {
       const { object } = await desk.ask('update', { ...sets, body: bodyOf(image) });
       expect(object.metadata.annotations).toEqual({ [name]: count });
     }
-    // Whoever writes the status may send other annotations.
+    // A status update can carry different annotations.
     const asked = { ...sets, subresource: 'status', body: { metadata: { name: 'a' } } };
     const { object } = await desk.ask('update', asked);
     expect(object.metadata.annotations).toEqual({ [name]: '2' });
   });
 
-  it('of an event changes its series only', async () => {
+  it('of an Event can change only its series', async () => {
     const event = {
       metadata: { name: 'a' },
       eventTime: '2026-01-01T00:00:00.000000Z',

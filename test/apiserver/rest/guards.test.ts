@@ -1,5 +1,5 @@
-// What a write rests on and brings along, decided in its own transaction: here a quota beside the claims of a Service and its
-// living namespace, with many at a time.
+// Checks that write preconditions and side effects share the transaction of the write. Concurrent
+// Service creates combine a quota, a cluster IP allocation and a namespace check.
 import { expect, it } from '@jest/globals';
 import { localClient } from '../../../apiserver/rest/local-client.js';
 import { connectEtcd, prefixEnd, type KeyValueStore } from '../../../store/index.js';
@@ -9,7 +9,7 @@ import { EtcdProcess } from '../../support/etcd-process.js';
 import { Desk } from '../../support/rest-fixture.js';
 
 const alice = { name: 'alice', uid: '', groups: ['system:authenticated'], extra: {} };
-/** With what it has counted so far: here is no controller that does. */
+/** Creates a quota with its status, because no quota controller runs in this fixture. */
 async function limit(desk: Desk, services: string): Promise<void> {
   const body = {
     metadata: { name: 'all' },
@@ -42,12 +42,12 @@ async function createTooMany(
   await desk.close();
 }
 
-it('a quota lets exactly so many pass, however many come at once', () => createTooMany(distant));
+it('a quota admits exactly its limit under concurrent creates', () => createTooMany(distant));
 
-it('a quota lets hundreds pass at once', () => createTooMany((store) => store, 120));
+it('a quota admits 120 of 240 concurrent creates', () => createTooMany((store) => store, 120));
 
-describeWithEtcd('a quota over a real etcd', () => {
-  it('lets exactly so many pass, too', async () => {
+describeWithEtcd('a quota stored in etcd', () => {
+  it('admits exactly its limit under concurrent creates', async () => {
     const etcd = await EtcdProcess.start();
     const store = await connectEtcd({ endpoints: [etcd.endpoint] });
     await createTooMany(() => store);

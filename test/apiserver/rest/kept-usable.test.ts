@@ -1,10 +1,11 @@
-// Writes to subresources after which an object could not be changed any more, or would lose what others go by.
+// Tests writes that would leave an object impossible to update or decode, or would drop data that
+// other components depend on.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../apiserver/testing/index.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
-it('a namespace takes only finalizers that somebody can take away', async () => {
+it('namespaces/finalize rejects an unqualified finalizer name', async () => {
   const admin = cluster.client();
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } };
   await admin.create(namespace);
@@ -18,7 +19,7 @@ it('a namespace takes only finalizers that somebody can take away', async () => 
   await finalize('kubernetes');
 });
 
-it('a definition knows its stored versions, whoever writes its status', async () => {
+it('a CRD keeps storedVersions when its status is cleared', async () => {
   const admin = cluster.client();
   const schema = { openAPIV3Schema: { type: 'object' } };
   const definition = {
@@ -34,16 +35,23 @@ it('a definition knows its stored versions, whoever writes its status', async ()
   expect(written).toMatchObject({ status: { storedVersions: ['v1'] } });
 });
 
-it.each(['Foreground', 'Orphan'] as const)('an event goes at once, also in %s', async (policy) => {
-  const admin = cluster.client();
-  const event = { apiVersion: 'v1', kind: 'Event', metadata: { name: 'e', namespace: 'default' } };
-  await admin.create({ ...event, involvedObject: { namespace: 'default' } });
-  await admin.delete(event, { propagationPolicy: policy });
-  await expect(admin.get(event)).rejects.toMatchObject({ code: 404 });
-});
+it.each(['Foreground', 'Orphan'] as const)(
+  'an Event is deleted immediately with propagation policy %s',
+  async (policy) => {
+    const admin = cluster.client();
+    const event = {
+      apiVersion: 'v1',
+      kind: 'Event',
+      metadata: { name: 'e', namespace: 'default' },
+    };
+    await admin.create({ ...event, involvedObject: { namespace: 'default' } });
+    await admin.delete(event, { propagationPolicy: policy });
+    await expect(admin.get(event)).rejects.toMatchObject({ code: 404 });
+  },
+);
 
 it.each([{ 'x:junk': '1' }, { 'f:data': { '.': { a: '1' }, 'f:a': {} } }])(
-  'of fields that a client says he owns only those are kept that are some: %j',
+  'drops invalid fieldsV1 keys from client-supplied managedFields: %j',
   async (odd) => {
     const admin = cluster.client();
     const map = {
@@ -65,7 +73,7 @@ it.each([
   '9999-12-31T23:59:59.000000-23:00',
   '0000-01-01T00:00:00.000000+23:00',
   '2026-01-01T00:00:00.000000-00:99',
-])('a time that clients could not read again is refused: %s', async (renewTime) => {
+])('rejects a timestamp that clients could not parse back: %s', async (renewTime) => {
   const metadata = { name: 'l', namespace: 'default' };
   const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata };
   const made = cluster.client().create({ ...lease, spec: { renewTime } });

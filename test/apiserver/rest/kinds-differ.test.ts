@@ -1,4 +1,4 @@
-// What the generic verbs do otherwise for some kinds, as a real kube-apiserver answers.
+// Tests kind-specific behavior of the generic verbs. The expectations match kube-apiserver.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk, type Ask } from '../../support/rest-fixture.js';
@@ -9,7 +9,7 @@ beforeEach(async () => {
 });
 afterEach(() => desk.close());
 
-describe('a PUT of what is not there', () => {
+describe('a PUT of a missing object', () => {
   it.each<[Ask, JsonObject]>([
     [{ resource: 'services' }, { spec: { ports: [{ port: 80 }] } }],
     [{ resource: 'limitranges' }, { spec: { limits: [] } }],
@@ -21,7 +21,7 @@ describe('a PUT of what is not there', () => {
     expect((await desk.get({ ...ask, name: 'new' })).metadata.name).toBe('new');
   });
 
-  it('is refused to who means another, as the holder of a lease does that was taken away', async () => {
+  it('conflicts if the body has the UID of a deleted object', async () => {
     const leases = { resource: 'leases', group: 'coordination.k8s.io' };
     const held = await desk.create({ ...leases, body: { metadata: { name: 'a' } } });
     await desk.ask('delete', { ...leases, name: 'a' });
@@ -32,7 +32,7 @@ describe('a PUT of what is not there', () => {
     expect([made.code, uid]).toEqual([201, expect.any(String)]);
   });
 
-  it('is a mistake for most', async () => {
+  it('returns 404 for most kinds', async () => {
     const body = { metadata: { name: 'new' } };
     const refused = await desk.refusal('update', { resource: 'configmaps', name: 'new', body });
     expect(refused.code).toBe(404);
@@ -55,7 +55,7 @@ describe('priority classes', () => {
     );
   });
 
-  it('have a value, and a generation that does not count', async () => {
+  it('default to value 0 and do not increment their generation', async () => {
     const made = await desk.create({ ...classes, body: { metadata: { name: 'low' } } });
     expect(made).toMatchObject({ value: 0, metadata: { generation: 1 } });
     const body = { ...made, description: 'for the night' };
@@ -64,7 +64,7 @@ describe('priority classes', () => {
   });
 });
 
-it('a Pod that is deleted at once is shown as marked', async () => {
+it('returns a force-deleted Pod with its deletion timestamp', async () => {
   const pods = { resource: 'pods' };
   const spec = { containers: [{ name: 'a', image: 'a' }] };
   await desk.create({ ...pods, body: { metadata: { name: 'p' }, spec } });
@@ -76,7 +76,7 @@ it('a Pod that is deleted at once is shown as marked', async () => {
   });
 });
 
-it('a volume says since when it is in its phase', async () => {
+it('maintains lastPhaseTransitionTime on a PersistentVolume', async () => {
   const volumes = { resource: 'persistentvolumes' };
   const spec = {
     capacity: { storage: '1Gi' },

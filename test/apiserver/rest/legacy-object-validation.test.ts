@@ -1,4 +1,5 @@
-// Objects as the first version wrote them: with texts that are empty, and without defaults that it did not know.
+// Tests updates to objects stored by the first release, which kept empty strings and lacked some
+// defaults.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk, type Ask } from '../../support/rest-fixture.js';
@@ -37,16 +38,19 @@ it.each<[string, Ask, JsonObject, JsonObject]>([
     { devices: { requests: [{ name: 'other', exactly: { deviceClassName: 'a' } }] } },
   ],
   ['a PersistentVolume', { resource: 'persistentvolumes' }, volume, { csi: { fsType: 'ext4' } }],
-])('%s loses its finalizer, and nothing else changes', async (_what, ask, spec, other) => {
-  await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
-  const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
-  expect((await desk.refusal('patch', { ...patch, body: { spec: other } })).code).toBe(422);
-  const body = { metadata: { finalizers: null } };
-  const { object } = await desk.ask('patch', { ...patch, body });
-  expect(object.metadata.finalizers).toBeUndefined();
-});
+])(
+  '%s can have its finalizer removed while its spec stays immutable',
+  async (_what, ask, spec, other) => {
+    await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
+    const patch = { ...ask, name, contentType: 'application/merge-patch+json' };
+    expect((await desk.refusal('patch', { ...patch, body: { spec: other } })).code).toBe(422);
+    const body = { metadata: { finalizers: null } };
+    const { object } = await desk.ask('patch', { ...patch, body });
+    expect(object.metadata.finalizers).toBeUndefined();
+  },
+);
 
-it('what is being deleted may lose its finalizer, whatever is wrong with it', async () => {
+it('an invalid terminating object can have its finalizer removed', async () => {
   const ask = { group: 'policy', resource: 'poddisruptionbudgets' };
   const spec = { minAvailable: 1, unhealthyPodEvictionPolicy: 'Odd' };
   await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
@@ -60,7 +64,7 @@ it('what is being deleted may lose its finalizer, whatever is wrong with it', as
   expect((await desk.refusal('get', { ...ask, name })).code).toBe(404);
 });
 
-it('what is being deleted gets no other fault of the same sort', async () => {
+it('a terminating object cannot gain another error of the same type', async () => {
   const ask = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings' };
   const user = { apiGroup: ask.group, kind: 'User', name: '' };
   const roleRef = { apiGroup: ask.group, kind: 'Role', name: 'r' };
@@ -73,7 +77,7 @@ it('what is being deleted gets no other fault of the same sort', async () => {
   await desk.ask('patch', { ...patch, body: { metadata: { finalizers: null } } });
 });
 
-it('what is being deleted loses its finalizer when it has a fault and lacks a default', async () => {
+it('a terminating object that is invalid and lacks a default can have its finalizer removed', async () => {
   const ask = { resource: 'pods', name: 'both' };
   const metadata = { finalizers: ['example.com/a'] };
   await storeAsIs(desk, ask, { metadata, spec: { ...pod, dnsPolicy: 'Odd' } }, ask.name);
@@ -86,7 +90,7 @@ it('what is being deleted loses its finalizer when it has a fault and lacks a de
 it.each([
   ['resize', { containers: [{ name: 'other', image: 'other' }] }],
   ['ephemeralcontainers', { ephemeralContainers: [{ name: 'debug', image: 'i' }] }],
-])('what /%s refuses of a Pod it refuses of one that is being deleted', async (name, spec) => {
+])('/%s validation also applies to a terminating Pod', async (name, spec) => {
   const ask = { resource: 'pods', name };
   const metadata = { name, annotations: { 'kubernetes.io/config.mirror': 'x' } };
   const bound = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
@@ -97,7 +101,7 @@ it.each([
   expect(message).toContain('Forbidden: static pods');
 });
 
-it('what is being deleted loses a finalizer before one that is faulty', async () => {
+it('a terminating object can have a finalizer removed that precedes an invalid one', async () => {
   const ask = { resource: 'secrets', name };
   await storeAsIs(desk, ask, { metadata: { finalizers: ['example.com/a', 'bare'] } }, name);
   await desk.ask('delete', ask);
@@ -105,7 +109,7 @@ it('what is being deleted loses a finalizer before one that is faulty', async ()
   await desk.ask('patch', { ...patch, body: { metadata: { finalizers: ['bare'] } } });
 });
 
-it('no new fault hides behind more old ones than are told', async () => {
+it('a new error is detected even if existing errors exceed the reporting limit', async () => {
   const ask = { group: 'rbac.authorization.k8s.io', resource: 'rolebindings', name: 'many' };
   const subjects = Array.from({ length: 1_001 }, () => ({
     apiGroup: ask.group,

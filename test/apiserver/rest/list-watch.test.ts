@@ -39,7 +39,7 @@ describe('a list', () => {
     ]);
   });
 
-  it('of one name says nothing of others, whichever revision it is of', async () => {
+  it('of one name reveals nothing about other objects at any revision', async () => {
     for (const name of ['a', 'b', 'c']) await make(name);
     const { revision } = await desk.store.status();
     const query = 'limit=1&fieldSelector=metadata.name%3Db';
@@ -55,7 +55,7 @@ describe('a list', () => {
       expect([page.continueToken, page.remainingItemCount]).toEqual([undefined, undefined]);
   });
 
-  it('comes in pages of one snapshot', async () => {
+  it('is paginated over a single snapshot', async () => {
     for (const name of ['a', 'b', 'c', 'd', 'e']) await make(name);
     const first = await desk.list({ ...maps, query: 'limit=2' });
     expect([first.names, first.page.remainingItemCount]).toEqual([['a', 'b'], 3]);
@@ -76,13 +76,13 @@ describe('a list', () => {
     ]);
   });
 
-  it('comes whole to who asks for as many as 64 bits can say', async () => {
+  it('accepts the maximum int64 as its limit', async () => {
     await make('a');
     const { names } = await desk.list({ ...maps, query: `limit=${2n ** 63n - 1n}` });
     expect(names).toEqual(['a']);
   });
 
-  it('pages through a selection without counting the rest', async () => {
+  it('with a selector is paginated without remainingItemCount', async () => {
     for (let i = 0; i < 10; i++) await make(`m${i}`, { odd: String(i % 2) });
     const query = 'limit=2&labelSelector=odd%3D1';
     const first = await desk.list({ ...maps, query });
@@ -96,7 +96,7 @@ describe('a list', () => {
     expect(names).toEqual(['m5', 'm7', 'm9']);
   });
 
-  it('of a compacted snapshot is gone, with a token to go on from', async () => {
+  it('of a compacted snapshot returns 410 with a new continue token', async () => {
     for (const name of ['a', 'b', 'c']) await make(name);
     const first = await desk.list({ ...maps, query: 'limit=1' });
     await make('d');
@@ -114,7 +114,7 @@ describe('a list', () => {
     expect(old.message).toBe('The resourceVersion for the provided list is too old.');
   });
 
-  it('at an exact resourceVersion shows the past', async () => {
+  it('at an exact resourceVersion returns the historical state', async () => {
     await make('a');
     const { page } = await desk.list(maps);
     await make('b');
@@ -124,7 +124,7 @@ describe('a list', () => {
     expect([past.names, past.page.revision]).toEqual([['a'], page.revision]);
   });
 
-  it('of the future does not come, and says so', async () => {
+  it('at a future resourceVersion times out with ResourceVersionTooLarge', async () => {
     const asking = desk.refusal('list', { ...maps, query: 'resourceVersion=1000' });
     await desk.settle();
     desk.clock.advance(3_000);
@@ -147,7 +147,7 @@ describe('a list', () => {
     ['resourceVersionMatch=Exact', 422, 'resourceVersionMatch is forbidden unless resourceVersion'],
     ['resourceVersion=0&resourceVersionMatch=Exact', 422, 'is forbidden for resourceVersion "0"'],
     ['sendInitialEvents=true', 422, 'sendInitialEvents is forbidden for list'],
-  ])('refuses %s', async (query, code, message) => {
+  ])('rejects %s', async (query, code, message) => {
     const error = await desk.refusal('list', { ...maps, query });
     expect(error.code).toBe(code);
     expect(error.message).toContain(message);
@@ -155,7 +155,7 @@ describe('a list', () => {
 });
 
 describe('a watch', () => {
-  it('without a resourceVersion begins with what is there', async () => {
+  it('without a resourceVersion starts with the existing objects', async () => {
     await make('a');
     const log = await desk.watch(maps);
     expect(log.lines).toEqual(['ADDED a']);
@@ -171,7 +171,7 @@ describe('a watch', () => {
     );
   });
 
-  it('from a resourceVersion has all that came after it, once', async () => {
+  it('from a resourceVersion receives every later event once', async () => {
     await make('a');
     const { page } = await desk.list(maps);
     await label('a', { x: '1' });
@@ -187,7 +187,7 @@ describe('a watch', () => {
     await label('a', { x: '1' });
     const { revision } = await desk.store.status();
     await remove('a');
-    // Nobody has read configmaps so far: the cache is empty.
+    // ConfigMaps have not been read yet, so the watch cache is empty.
     const log = await desk.watch({ ...maps, query: `resourceVersion=${revision - 2}` });
     await make('b');
     await desk.settle();
@@ -229,7 +229,7 @@ describe('a watch', () => {
     expect(log.lines).toEqual(['ADDED a']);
   });
 
-  it('with sendInitialEvents marks where the state ends', async () => {
+  it('with sendInitialEvents marks the end of the initial events with a bookmark', async () => {
     await make('a');
     const query =
       'sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true';
@@ -242,7 +242,7 @@ describe('a watch', () => {
     });
   });
 
-  it('brings a bookmark each minute, and one before its end', async () => {
+  it('receives a bookmark every minute and one before its timeout', async () => {
     const log = await desk.watch({
       ...maps,
       query: 'resourceVersion=1&allowWatchBookmarks=true&timeoutSeconds=90',
@@ -261,7 +261,7 @@ describe('a watch', () => {
     expect(logs[0]!.frames[0]).toBe(logs[1]!.frames[0]);
   });
 
-  it('of a client that does not read is ended', async () => {
+  it('is closed if the client does not read', async () => {
     const reply = await desk.handle('watch', maps);
     let ended = 0;
     if (reply.type !== 'watch') throw new Error('no watch');
@@ -272,7 +272,7 @@ describe('a watch', () => {
     expect(ended).toBe(1);
   });
 
-  it('feeds a large state in chunks, at the pace of the client', async () => {
+  it('sends a large initial state in chunks, with backpressure', async () => {
     for (let i = 0; i < 1200; i++) await make(`m${i}`);
     const reply = await desk.handle('watch', maps);
     if (reply.type !== 'watch') throw new Error('no watch');
@@ -299,7 +299,7 @@ describe('a watch', () => {
   it.each([
     ['sendInitialEvents=true', 'sendInitialEvents requires setting resourceVersionMatch'],
     ['resourceVersionMatch=NotOlderThan', 'forbidden for watch unless sendInitialEvents'],
-  ])('refuses %s', async (query, message) => {
+  ])('rejects %s', async (query, message) => {
     const error = await desk.refusal('watch', { ...maps, query });
     expect(error.code).toBe(422);
     expect(error.message).toContain(message);

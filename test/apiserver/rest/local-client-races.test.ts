@@ -1,4 +1,4 @@
-// Many writes of one object at once through the local client: none is lost, and none waits for ever.
+// Checks that concurrent local client writes to one object are not lost and do not deadlock.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { localClient } from '../../../apiserver/rest/local-client.js';
@@ -16,7 +16,7 @@ beforeEach(async () => {
 afterEach(() => desk.close());
 
 describe('writes of one object', () => {
-  it('all succeed, however many come at once', async () => {
+  it('all succeed under high concurrency', async () => {
     const counter = await client.create(map('counter', { count: '0' }));
     const changed = Array.from({ length: 150 }, () =>
       client.change<typeof counter>(counter, ({ data }) => {
@@ -31,7 +31,7 @@ describe('writes of one object', () => {
     expect([data['count'], Object.keys(data).length]).toEqual(['150', 151]);
   });
 
-  it('all succeed when each waits for something', async () => {
+  it('all succeed with asynchronous change callbacks', async () => {
     const counter = await client.create(map('counter', { count: '0' }));
     const changes = Array.from({ length: 150 }, () =>
       client.change<typeof counter>(counter, async ({ data }) => {
@@ -43,16 +43,16 @@ describe('writes of one object', () => {
     expect((await client.get<typeof counter>(counter)).data['count']).toBe('150');
   });
 
-  it('do not wait for one that waits for them', async () => {
+  it('do not deadlock if a change callback writes the same object', async () => {
     const object = await client.create(map('a', { written: '' }));
     const write = (): Promise<unknown> => client.patch(object, { data: { written: 'yes' } });
-    // A promise of another library.
+    // A thenable that is not a native Promise.
     const waiting = () => ({
       then: (resolve: (value: unknown) => void, reject: () => void) => {
         write().then(resolve, reject);
       },
     });
-    // Two at once: the one that loses the race stands in line.
+    // Two changes run concurrently, so the one that loses the race is queued.
     const changes = Promise.all([client.change(object, waiting), client.change(object, waiting)]);
     const done = new AbortController();
     void changes.finally(() => {
@@ -65,7 +65,7 @@ describe('writes of one object', () => {
     expect((await changes).map(({ metadata }) => metadata.name)).toEqual(['a', 'a']);
   });
 
-  it('are given up with their signal, also while they stand in line', async () => {
+  it('are aborted by their signal, even while queued', async () => {
     const object = await client.create(map('a', { count: '0' }));
     const over = new AbortController();
     const { signal } = over;
@@ -77,14 +77,15 @@ describe('writes of one object', () => {
       client.change<typeof object>(object, ({ data }) => void (data['late'] = 'yes'), { signal }),
     ];
     over.abort(new Error('enough'));
-    const rejected = { status: 'rejected', reason: over.signal.reason as Error }; // as: given above
+    // Safe because the reason was set above.
+    const rejected = { status: 'rejected', reason: over.signal.reason as Error };
     expect(await Promise.allSettled(late)).toEqual([rejected, rejected]);
     await Promise.all(others);
     await expect(client.get(object, { signal })).rejects.toThrow('enough');
     expect((await client.get<typeof object>(object)).data).not.toHaveProperty('late');
   });
 
-  it('are not held up by one that fails', async () => {
+  it('are not blocked by a write that fails', async () => {
     const { metadata } = await client.create(map('a'));
     const fail = (): never => {
       throw new Error('mine');

@@ -1,4 +1,4 @@
-// Watches of the local client: they go on for as long as their signal, and miss nothing.
+// Checks that a local client watch runs until its signal aborts and misses no events.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { follow } from '../../../apiserver/rest/local-watch.js';
@@ -17,7 +17,7 @@ beforeEach(async () => {
 afterEach(() => desk.close());
 
 describe('a watch', () => {
-  it('goes on for ever with one who is always a little behind', async () => {
+  it('stays open for a consumer that always lags by a few events', async () => {
     const event = {
       type: 'ADDED',
       object: { bytes: Buffer.from('{}') },
@@ -40,7 +40,7 @@ describe('a watch', () => {
     expect(isTaken).toBe(true);
   });
 
-  it('tells what there is and what happens, until its signal', async () => {
+  it('yields existing objects and later changes until it is aborted', async () => {
     const over = new AbortController();
     await client.create(map('a'));
     const seen: string[] = [];
@@ -53,7 +53,7 @@ describe('a watch', () => {
     expect(seen).toEqual(['ADDED a', 'ADDED b', 'DELETED a']);
   });
 
-  it('goes on from a revision', async () => {
+  it('resumes from a resourceVersion', async () => {
     const { metadata } = await client.create(map('a'));
     await client.create(map('b'));
     const { resourceVersion } = metadata;
@@ -63,7 +63,7 @@ describe('a watch', () => {
     }
   });
 
-  it('says when what it is to go on from is forgotten', async () => {
+  it('fails with 410 if its resourceVersion has been compacted', async () => {
     await client.create(map('a'));
     await desk.store.compact((await desk.store.status()).revision);
     const events = client.watch(configMaps, { resourceVersion: '1' });
@@ -73,7 +73,7 @@ describe('a watch', () => {
     });
   });
 
-  it('of many objects gets them all', async () => {
+  it('yields all of 600 existing objects', async () => {
     const names = Array.from({ length: 600 }, (_, index) => `many-${index}`);
     await Promise.all(names.map((name) => client.create(map(name))));
     const seen = new Set<string>();

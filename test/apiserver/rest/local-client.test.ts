@@ -1,4 +1,4 @@
-// The local client: what a test of a controller does with it, and that it is refused what a request would be.
+// Tests the in-process client, which must enforce the same rules as HTTP requests.
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Authorizer } from '../../../apiserver/auth/authorization/authorizer.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
@@ -32,7 +32,7 @@ describe('objects', () => {
     expect(await client.get({ apiVersion: 'v1', kind: 'Pod', name: 'web' })).toEqual(created);
   });
 
-  it('are asked for by name: one that was forgotten is told', async () => {
+  it('require a name for get, delete and patch', async () => {
     for (const answer of [
       client.get(configMaps),
       client.delete(configMaps),
@@ -44,7 +44,7 @@ describe('objects', () => {
       });
   });
 
-  it('stay the caller’s: they are neither changed nor shared', async () => {
+  it('are copied, so that the caller and the server never share them', async () => {
     const given = map('a', { x: '1' });
     const before = structuredClone(given);
     const creating = client.create(given);
@@ -55,7 +55,7 @@ describe('objects', () => {
     expect((await client.get<typeof given>(created)).data).toEqual(before.data);
   });
 
-  it('of other libraries fit: dates are text, undefined members are absent', async () => {
+  it('may contain Date values and undefined properties', async () => {
     const typed = {
       ...map('dated'),
       immutable: undefined,
@@ -65,7 +65,7 @@ describe('objects', () => {
     expect(metadata.creationTimestamp).toBe('2026-01-01T00:00:00Z');
   });
 
-  it('are updated, and refused when somebody else was faster', async () => {
+  it('are updated, with a conflict on a stale resourceVersion', async () => {
     const created = await client.create(map('a'));
     const updated = await client.update({ ...created, data: { x: '1' } });
     expect(updated.data).toEqual({ x: '1' });
@@ -75,7 +75,7 @@ describe('objects', () => {
     });
   });
 
-  it('are patched: by a merge, by a list of steps, or as asked for', async () => {
+  it('are patched with a merge patch, a JSON Patch or an explicit patch type', async () => {
     const ref = await client.create(pod);
     const labelled = await client.patch(ref, { metadata: { labels: { app: 'web' } } });
     expect(labelled.metadata.labels).toEqual({ app: 'web' });
@@ -88,7 +88,7 @@ describe('objects', () => {
     ]);
   });
 
-  it('are changed by many at a time, and no change is lost', async () => {
+  it('lose no update under concurrent change() calls', async () => {
     const counter = await client.create(map('counter', { count: '0' }));
     const countOne = () =>
       client.change<typeof counter>(counter, ({ data }) => {
@@ -99,7 +99,7 @@ describe('objects', () => {
     expect(counted.data).toEqual({ count: '8' });
   });
 
-  it('are changed by what is returned, too, and by what is promised', async () => {
+  it('are changed by a returned object or an asynchronous callback', async () => {
     const ref = await client.create(map('a', { x: '1' }));
     type Map = typeof ref;
     const other = await client.change<Map>(ref, (old) => ({ ...old, data: { x: '2' } }));
@@ -109,7 +109,7 @@ describe('objects', () => {
       old.data['x'] = '3';
     });
     expect(later.data).toEqual({ x: '3' });
-    // What an expression gives by the way is no object to be written.
+    // The incidental value of an assignment expression is not written as the object.
     const whole = await client.change<Map>(ref, (old) => (old.data = { x: '3' }));
     expect(whole.data).toEqual({ x: '3' });
     const part = client.change<Map>(ref, () => ({ data: { x: '4' } }));
@@ -123,8 +123,9 @@ describe('objects', () => {
     expect([tries, (await client.get<Map>(ref)).data]).toEqual([2, { y: '1' }]);
   });
 
-  it('are named by an object with apiVersion and kind', async () => {
-    const wrong = (value: unknown) => value as typeof configMaps; // as: JavaScript takes anything
+  it('must be referenced with apiVersion and kind', async () => {
+    // Safe because JavaScript callers can pass any value.
+    const wrong = (value: unknown) => value as typeof configMaps;
     const expected = 'expected an object with apiVersion and kind';
     for (const answer of [
       client.list(wrong({ kind: 'Pod' })),
@@ -137,7 +138,7 @@ describe('objects', () => {
       });
   });
 
-  it('are applied by managers who respect each other', async () => {
+  it('are applied with conflict detection between field managers', async () => {
     const applied = await client.apply(map('a', { x: '1' }));
     expect(applied.metadata.managedFields).toMatchObject([
       { manager: 'alice', operation: 'Apply' },
@@ -148,7 +149,7 @@ describe('objects', () => {
     expect(forced.data).toEqual({ x: '2' });
   });
 
-  it('are deleted at once, or still there while somebody holds them', async () => {
+  it('are deleted immediately unless they have finalizers', async () => {
     const held = { ...map('held'), metadata: { name: 'held', finalizers: ['example.com/hold'] } };
     await client.create(held);
     await client.create(map('free'));
@@ -159,7 +160,7 @@ describe('objects', () => {
     await expect(client.get(held)).rejects.toMatchObject({ reason: 'NotFound' });
   });
 
-  it('are written by a dry run only for show', async () => {
+  it('are not persisted or deleted by a dry run', async () => {
     const options = { dryRun: true };
     expect((await client.create(map('a', { x: '1' }), options)).data).toEqual({ x: '1' });
     expect((await client.list(configMaps)).items).toEqual([]);
@@ -175,7 +176,7 @@ describe('lists', () => {
       await client.create(map(name, {}, { odd: String(name !== 'b') }));
   });
 
-  it('select, and come in pages', async () => {
+  it('support selectors and pagination', async () => {
     const odd = await client.list(
       { ...configMaps, namespace: 'default' },
       { labelSelector: 'odd=true' },
@@ -187,7 +188,7 @@ describe('lists', () => {
     expect(second.items.map(({ metadata }) => metadata.name)).toEqual(['c']);
   });
 
-  it('are deleted as one', async () => {
+  it('are deleted with deleteCollection', async () => {
     const gone = await client.deleteCollection(configMaps, { labelSelector: 'odd=true' });
     expect(gone.items).toHaveLength(2);
     expect((await client.list(configMaps)).items).toHaveLength(1);
@@ -195,7 +196,7 @@ describe('lists', () => {
 });
 
 describe('subresources', () => {
-  it('change what they are for', async () => {
+  it('support status updates and evictions', async () => {
     await client.create(pod);
     const running = { ...pod, status: { phase: 'Running' } };
     const { status } = await client.subresource(pod, 'status').update(running);
@@ -206,8 +207,8 @@ describe('subresources', () => {
   });
 });
 
-describe('refusals', () => {
-  it('are those of a request: of validation, of admission, of a kind nobody serves', async () => {
+describe('errors', () => {
+  it('match HTTP for validation, admission and unknown kinds', async () => {
     await expect(client.create({ ...pod, spec: {} })).rejects.toMatchObject({
       code: 422,
       reason: 'Invalid',
@@ -222,7 +223,7 @@ describe('refusals', () => {
     });
   });
 
-  it('come from the authorizer in the words of kubectl', async () => {
+  it('from the authorizer have the standard Forbidden message', async () => {
     const authorizer: Authorizer = {
       authorize: ({ verb }) => ({ allowed: verb === 'get', reason: '' }),
     };
@@ -234,13 +235,13 @@ describe('refusals', () => {
     });
   });
 
-  it('of a circle or a document too deep say so', async () => {
+  it('for a circular object have status 400', async () => {
     const circle: Record<string, unknown> = { ...map('a') };
     circle['data'] = circle;
     await expect(client.create(circle)).rejects.toMatchObject({ code: 400 });
   });
 
-  it('are none when a field is unknown, but a warning or a refusal is to be had', async () => {
+  it('for an unknown field occur only with Strict validation; the default is a warning', async () => {
     const warnings: string[] = [];
     const odd = { ...map('a'), dat: 1 };
     await client.create(odd, { onWarning: (text) => warnings.push(text) });

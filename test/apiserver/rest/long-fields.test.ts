@@ -1,9 +1,10 @@
-// Fields of custom resources may have names as long as the body: what is wrong with a thousand of them is told within bounds.
+// A field name in a custom resource can be as long as the request body, so reporting errors under
+// it must use bounded memory.
 import { expect, it } from '@jest/globals';
 import { invalid } from '../../../apiserver/apimachinery/validation/field-error.js';
 import { refuseInvalid } from '../../../apiserver/rest/validate.js';
 
-it('four thousand faults below a name of a megabyte are not all written out to be compared', () => {
+it('deduplicates 4,000 errors under a 1 MB field name without formatting all of them', () => {
   const long = 'x'.repeat(1_000_000);
   const errors = Array.from({ length: 4_000 }, (_, i) => invalid(`${long}[${i}]`, i, 'wrong'));
   const object = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'a' } };

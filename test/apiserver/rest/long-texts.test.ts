@@ -1,4 +1,5 @@
-// Texts whose reading took as long as the square of their length: with these sizes, minutes each.
+// Regression tests for string handling that used to take quadratic time, which is minutes at these
+// sizes.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { compile } from '../../../apiserver/cel/environment.js';
 import { GoPattern, MatchSteps } from '../../../apiserver/schema/regex/re2.js';
@@ -8,7 +9,7 @@ const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 
 const marked = `https://a${'\u0301\u0316'.repeat(250_000)}/`;
 
-/** Makes a custom resource with one text, which its schema judges. */
+/** Creates a custom resource with one string field that is validated by `schema`. */
 async function create(schema: object, text: string): Promise<unknown> {
   const openAPIV3Schema = { type: 'object', properties: { text: { type: 'string', ...schema } } };
   const definition = {
@@ -29,20 +30,20 @@ async function create(schema: object, text: string): Promise<unknown> {
 
 const ruled = (rule: string) => ({ 'x-kubernetes-validations': [{ rule }] });
 
-it('blanks in the middle of what is trimmed', async () => {
+it('CEL trim() handles a long run of inner whitespace', async () => {
   await create(ruled('self.trim().size() == 1000002'), ` \u0085x${' '.repeat(1e6)}\ufeff\n`);
 });
 
-it('digits that turn out to be no number', async () => {
+it('CEL double() rejects a long digit string with an invalid suffix', async () => {
   const made = create(ruled('double(self) > 0.0'), `${'1'.repeat(500_000)}!`);
   await expect(made).rejects.toMatchObject({ code: 422 });
 });
 
-it('the host of a URI', async () => {
+it('the uri format handles a host with many combining marks', async () => {
   await create({ format: 'uri' }, marked);
 });
 
-it('the host of a webhook', async () => {
+it('rejects a webhook URL whose host has many combining marks', async () => {
   const made = cluster.client().create({
     ...{ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration' },
     metadata: { name: 'a' },
@@ -56,18 +57,18 @@ it('the host of a webhook', async () => {
   await expect(made).rejects.toThrow('url must be a valid URL');
 });
 
-it('a faulty key that looks like the place of a violation', async () => {
+it('rejects a long invalid key that resembles a field path', async () => {
   const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
   await cluster.client().create(map);
   const data = { [`${'.resources.s[hugepages-'.repeat(40_000)}]x`]: '' };
   await expect(cluster.client().patch(map, { data })).rejects.toMatchObject({ code: 422 });
 });
 
-it('texts in an expression that never end', () => {
+it('the CEL parser rejects many unterminated string literals', () => {
   expect(() => compile('\\"""\n'.repeat(19_000), { variables: {} })).toThrow('Syntax error');
 });
 
-it('a pattern of thousands of different characters costs what it takes', () => {
+it('a pattern with thousands of distinct characters exhausts the match budget', () => {
   const text = String.fromCodePoint(...Array.from({ length: 9_000 }, (_, at) => 0x4e00 + at));
   expect(new GoPattern(text).matches(text, new MatchSteps())).toBeUndefined();
 });

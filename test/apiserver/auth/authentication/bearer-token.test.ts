@@ -4,10 +4,13 @@ import { AccountTokens } from '../../../../apiserver/auth/authentication/service
 import { signingKey } from '../../../../apiserver/auth/authentication/service-account/keys.js';
 import { newKey } from '../../../../apiserver/pki/certificates.js';
 import { systemClock } from '../../../../runtime/clock.js';
-import { parseTokenFile, StaticTokens } from '../../../../apiserver/auth/authentication/bearer-token.js';
+import {
+  parseTokenFile,
+  StaticTokens,
+} from '../../../../apiserver/auth/authentication/bearer-token.js';
 
 describe('a token file', () => {
-  it('gives each token its user, uid and groups, and everybody system:authenticated', () => {
+  it('maps each token to its user, UID and groups, and adds system:authenticated', () => {
     const users = parseTokenFile('secret,anna,1,"dev,ops"\n\n# note\nother, bob ,2\n');
     expect(users.get('secret')).toEqual({
       name: 'anna',
@@ -19,15 +22,15 @@ describe('a token file', () => {
     expect(users.size).toBe(2);
   });
 
-  it('is refused with the number of the line that has too few columns', () => {
+  it('is rejected with the number of a line that has too few columns', () => {
     expect(() => parseTokenFile('a,b,c\ntoken,user\n')).toThrow('line 2');
   });
 
-  it('may have a line without a token, which lets nobody in', () => {
+  it('ignores a line with an empty token', () => {
     expect(parseTokenFile(',user,1\n').size).toBe(0);
   });
 
-  it('answers for its tokens only', () => {
+  it('authenticates only the tokens that it lists', () => {
     const tokens = new StaticTokens(parseTokenFile('secret,anna,1\n'));
     expect(tokens.authenticateToken('secret')?.name).toBe('anna');
     expect(tokens.authenticateToken('secre')).toBeUndefined();
@@ -35,7 +38,7 @@ describe('a token file', () => {
   });
 });
 
-it('long tokens that anybody may send are read a few in a turn', async () => {
+it('yields to the event loop between long unauthenticated tokens', async () => {
   const rules = { issuers: ['here'], audiences: ['here'], extendsExpiration: false, secondsMax: 0 };
   const accounts = new AccountTokens(rules, systemClock);
   const signing = signingKey(newKey());

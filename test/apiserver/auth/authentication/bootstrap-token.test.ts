@@ -1,4 +1,4 @@
-// Bootstrap tokens: whom they let in, and when they end.
+// Tests authentication with bootstrap tokens, and their expiry.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { BootstrapTokens } from '../../../../apiserver/auth/authentication/bootstrap-token.js';
 import { lookupIn } from '../../../../apiserver/admission/listers.js';
@@ -34,7 +34,7 @@ const give = (id: string, data: object = {}) =>
 const userOf = (id: string, secret = '0123456789abcdef') =>
   tokens.authenticateToken(`${id}.${secret}`);
 
-it('lets in a node with the groups that its token names', async () => {
+it('authenticates a bootstrap token with its extra groups', async () => {
   await give('aaaaaa', { 'auth-extra-groups': 'system:bootstrappers:workers' });
   expect(await userOf('aaaaaa')).toEqual({
     name: 'system:bootstrap:aaaaaa',
@@ -44,7 +44,7 @@ it('lets in a node with the groups that its token names', async () => {
   });
 });
 
-it('lets nobody in with another secret, another use, or groups that nodes may not have', async () => {
+it('rejects a wrong secret, a disabled usage, invalid groups and an unknown token ID', async () => {
   await give('aaaaaa');
   await give('bbbbbb', { 'usage-bootstrap-authentication': 'false' });
   await give('cccccc', { 'auth-extra-groups': 'system:masters' });
@@ -55,7 +55,7 @@ it('lets nobody in with another secret, another use, or groups that nodes may no
   expect(await Promise.all(tries)).toEqual([undefined, undefined, undefined, undefined, undefined]);
 });
 
-it('ends at its time, and is taken away then', async () => {
+it('rejects an expired token and deletes its Secret', async () => {
   await startControllers({ rest: desk.deps, signal: desk.signal });
   const expiration = new Date(desk.clock.now() + 60_000).toISOString().replace(/\.\d+/, '');
   await give('aaaaaa', { expiration });

@@ -10,6 +10,6 @@ it.each([
   ['2001::5:6:7:8:9', '2001:0:0:5'],
   ['::1', '0:0:0:0'],
   ['', ''],
-])('%s counts as one of %s', (address, network) => {
+])('maps the address %s to the client network %s', (address, network) => {
   expect(networkOf(address)).toBe(network);
 });

@@ -1,4 +1,4 @@
-// What a name says of the groups that come with it.
+// Tests the groups that a user name implies.
 import { expect, it } from '@jest/globals';
 import {
   authenticated,
@@ -6,19 +6,19 @@ import {
   withImpliedGroups,
 } from '../../../../apiserver/auth/authentication/implied-groups.js';
 
-it('only a name that an account can have is one: to be any other takes leave for users', () => {
+it('parses a user name as a ServiceAccount only if the ServiceAccount name is valid', () => {
   const of = (name: string) => serviceAccountOf(`system:serviceaccount:team:${name}`);
   expect(of('robot')).toEqual({ namespace: 'team', name: 'robot' });
   for (const name of ['*', '..', 'a b', 'a/token']) expect(of(name)).toBeUndefined();
 });
 
-it('who comes with credentials is authenticated, unless they name nobody', () => {
+it('adds system:authenticated unless the user is anonymous or in system:unauthenticated', () => {
   expect(authenticated('ada', ['dev'])).toEqual(['dev', 'system:authenticated']);
   expect(authenticated('system:anonymous', [])).toEqual([]);
   expect(authenticated('ada', ['system:unauthenticated'])).toEqual(['system:unauthenticated']);
 });
 
-it('a group that is named again and again counts once', () => {
+it('deduplicates repeated groups', () => {
   const target = { name: 'ada', uid: '', groups: Array<string>(900).fill('dev'), extra: {} };
   expect(withImpliedGroups(target).groups).toEqual(['dev', 'system:authenticated']);
 });

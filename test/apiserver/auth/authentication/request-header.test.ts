@@ -1,4 +1,5 @@
-// A proxy in front of the server says who its callers are, and is believed for its certificate.
+// Tests front-proxy (request header) authentication, in which a proxy that presents a trusted
+// client certificate identifies the user in headers.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -73,7 +74,7 @@ const ada = {
   'X-Remote-Extra-%65xample.com%2fteam': 'red',
 };
 
-it('speaks for its callers', async () => {
+it('takes the user, groups and extra values from the headers of a trusted proxy', async () => {
   expect(await whoIs(tls(proxy('front')), ada)).toEqual({
     code: 201,
     user: {
@@ -84,37 +85,37 @@ it('speaks for its callers', async () => {
   });
 });
 
-it('speaks for callers whose names are not English, and for those whom it does not know', async () => {
-  // Node sends headers in the encoding of the body, which is UTF-8.
+it('accepts non-ASCII user names and system:anonymous from a proxy', async () => {
+  // Node.js sends the headers in the encoding of the body, which is UTF-8.
   const named = await whoIs(tls(proxy('front')), { 'X-Remote-User': 'jürgen' });
   expect(named.user).toMatchObject({ username: 'jürgen' });
   const nobody = {
     'X-Remote-User': 'system:anonymous',
     'X-Remote-Group': 'system:unauthenticated',
   };
-  // Users who are known may ask who they are.
+  // Only authenticated users may create a SelfSubjectReview.
   expect((await whoIs(tls(proxy('front')), nobody)).code).toBe(403);
 });
 
-it('is nobody by itself, whatever its certificate says, nor under a name that is not allowed', async () => {
+it('rejects a proxy certificate without user headers or with a name that is not allowed', async () => {
   expect((await whoIs(tls(proxy('front')))).code).toBe(401);
   expect((await whoIs(tls(proxy('other')), ada)).code).toBe(401);
 });
 
-it('is the only one who is believed', async () => {
+it('ignores X-Remote headers from clients that are not proxies', async () => {
   const { user } = await whoIs(credentialsOf(cluster.kubeconfig), ada);
   expect(user).toMatchObject({ username: 'kubernetes-admin' });
   expect(await whoIs({}, ada)).toMatchObject({ code: 403 });
 });
 
-it('has a name that is allowed, where users have certificates of its authority', async () => {
+it('requires allowed names if users and proxies share a CA', async () => {
   const file = join(folder, 'ca.crt');
   await expect(
     startCluster({ requestheaderClientCaFile: file, clientCaFile: file }),
   ).rejects.toThrow('users have certificates of this authority, too');
 });
 
-it('is one of those whose names are listed where users have certificates of its authority', async () => {
+it('treats only the allowed names as proxies if users and proxies share a CA', async () => {
   const file = join(folder, 'ca.crt');
   const requestheaderAllowedNames = ['front'];
   const shared = await start({
@@ -122,14 +123,15 @@ it('is one of those whose names are listed where users have certificates of its 
   });
   const nameOf = async (commonName: string, headers = {}): Promise<unknown> => {
     const { user } = await whoIs(tls(proxy(commonName)), headers, shared);
-    return (user as { username?: string } | undefined)?.username; // as: a UserInfo
+    // Safe because the value is a UserInfo.
+    return (user as { username?: string } | undefined)?.username;
   };
   expect(await nameOf('eve', ada)).toBe('eve');
   expect(await nameOf('front', ada)).toBe('ada');
   expect(await nameOf('front')).toBe('front');
 });
 
-it('is no user whose authority is known by another, also when he comes again', async () => {
+it('does not treat a user of an intermediate CA as a proxy, even on a resumed TLS session', async () => {
   const root = { ...createAuthority('users', validity), commonName: 'users' };
   const team = createIntermediate('team', root, validity);
   const user = createClientCertificate(team, 'team', { commonName: 'eve' }, validity);
@@ -137,7 +139,7 @@ it('is no user whose authority is known by another, also when he comes again', a
   await writeFile(clientCaFile, root.certificate);
   const requestheaderClientCaFile = join(folder, 'ca.crt');
   const open = await start({ clientCaFile, requestheaderClientCaFile });
-  // It remembers sessions.
+  // The agent caches TLS sessions.
   const agent = new Agent();
   const shown = { cert: user.certificate + team.certificate, key: user.key, agent };
   const masters = { 'X-Remote-User': 'root', 'X-Remote-Group': 'system:masters' };

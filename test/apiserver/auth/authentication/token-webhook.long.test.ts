@@ -1,4 +1,4 @@
-// --authentication-token-webhook-config-file: a server that knows tokens which nobody else does.
+// Tests webhook token authentication (--authentication-token-webhook-config-file).
 import { once, setMaxListeners } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import type { IncomingHttpHeaders } from 'node:http';
@@ -34,11 +34,11 @@ interface Asked {
   readonly review: Review;
   readonly headers: IncomingHttpHeaders;
   readonly path: string | undefined;
-  /** The common name of its certificate. */
+  /** The common name of the client certificate. */
   readonly caller: unknown;
 }
 const asked: Asked[] = [];
-/** Answers that wait until they are given. */
+/** Callbacks that each send one delayed response. */
 const held: (() => void)[] = [];
 
 const answers: Readonly<Record<string, object>> = {
@@ -66,7 +66,8 @@ beforeAll(async () => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
-      const review = JSON.parse(Buffer.concat(chunks).toString()) as Review; // as: what is sent
+      // Safe because the API server sends only TokenReviews.
+      const review = JSON.parse(Buffer.concat(chunks).toString()) as Review;
       asked.push({ review, headers: request.headers, path: request.url, caller });
       const { token } = review.spec;
       if (token === 'broken' && asked.length === 1) response.statusCode = 500;
@@ -79,7 +80,8 @@ beforeAll(async () => {
     });
   });
   await new Promise<void>((resolve) => webhook.listen(0, '127.0.0.1', resolve));
-  const { port } = webhook.address() as AddressInfo; // as: it listens
+  // Safe because the server is listening on a TCP port.
+  const { port } = webhook.address() as AddressInfo;
   await writeFile(join(folder, 'ca.pem'), authority.certificate);
   const subject = { commonName: 'apiserver' };
   const shown = createClientCertificate(authority, 'webhook-ca', subject, valid);
@@ -121,8 +123,8 @@ const reviewed = async (token: string): Promise<unknown> => {
   return (await server.post('/apis/authentication.k8s.io/v1/tokenreviews', review)).json['status'];
 };
 
-describe('a token that nobody here knows', () => {
-  it('is shown to the webhook once, and lets in whom that names', async () => {
+describe('a token that no local authenticator recognizes', () => {
+  it('is sent to the webhook once and authenticates the user in the response', async () => {
     const headers = { authorization: 'Bearer known' };
     const ask = { asAdmin: false, headers };
     const codes = Array.from({ length: 5 }, async () => (await server.ask('/api', ask)).code);
@@ -148,7 +150,7 @@ describe('a token that nobody here knows', () => {
     });
   });
 
-  it('may be for others, over, or nobody’s; that is remembered, too', async () => {
+  it('is rejected if it is unknown, expired or for another audience, and the result is cached', async () => {
     const nobody = { user: {}, error: 'invalid bearer token' };
     expect(await reviewed('elsewhere')).toEqual(nobody);
     expect(await reviewed('unknown')).toEqual(nobody);
@@ -160,7 +162,7 @@ describe('a token that nobody here knows', () => {
     expect(asked).toHaveLength(3);
   });
 
-  it('lets nobody in with facts that cannot be read, nor more groups than it says', async () => {
+  it('is rejected on a malformed response, and gains no group if it is system:unauthenticated', async () => {
     expect(await reviewed('odd')).toMatchObject({
       error:
         '[invalid bearer token, json: cannot unmarshal string into field status.user.groups of type list]',
@@ -170,7 +172,7 @@ describe('a token that nobody here knows', () => {
     });
   });
 
-  it('is remembered, however many are sent that are nobody’s', async () => {
+  it('stays cached during a flood of invalid tokens', async () => {
     expect(await reviewed('known')).toMatchObject({ authenticated: true });
     const strange = Array.from({ length: 60 }, (_, at) => `${at}${'x'.repeat(60_000)}`);
     await Promise.all(strange.map(reviewed));
@@ -179,13 +181,13 @@ describe('a token that nobody here knows', () => {
     expect(asked).toHaveLength(0);
   });
 
-  it('is shown to it again when it has failed', async () => {
+  it('is sent again after a webhook failure', async () => {
     expect(await reviewed('broken')).toMatchObject({ user: { username: 'jane' } });
     expect(asked).toHaveLength(2);
   });
 });
 
-it('a new token does not wait behind all those of somebody who sends many', async () => {
+it('does not queue a token behind a flood of tokens from other connections', async () => {
   const codeFor = async (token: string, agent = server.nobody): Promise<number> => {
     const headers = { authorization: `Bearer ${token}` };
     return (await server.ask('/api', { agent, headers })).code;
@@ -193,7 +195,7 @@ it('a new token does not wait behind all those of somebody who sends many', asyn
   const own = new Agent({ keepAlive: true, ca: server.authority });
   await server.ask('/livez', { agent: own });
   const many = Array.from({ length: 120 }, (_, at) => `held${at}`);
-  // So that all connections are there.
+  // Opens all connections in advance.
   await Promise.all(many.map(() => server.ask('/livez', { asAdmin: false })));
   const strangers = many.map((token) => codeFor(token));
   while (asked.length < 64) await turn();
@@ -218,7 +220,7 @@ it('a new token does not wait behind all those of somebody who sends many', asyn
   own.destroy();
 });
 
-it('nor does a TokenReview wait behind all those of somebody else', async () => {
+it('does not queue a TokenReview behind a flood of reviews from another user', async () => {
   const reviewAs = (user: string, token: string): Promise<unknown> =>
     server.post(
       '/apis/authentication.k8s.io/v1/tokenreviews',
@@ -226,7 +228,7 @@ it('nor does a TokenReview wait behind all those of somebody else', async () => 
       { 'Impersonate-User': user, 'Impersonate-Group': 'system:masters' },
     );
   const places = Array.from({ length: 200 }, (_, at) => at);
-  // So that all connections are there.
+  // Opens all connections in advance.
   await Promise.all([...places, 0].map(() => server.ask('/livez')));
   const answered: string[] = [];
   const ask = async (user: string, token: string): Promise<void> => {
@@ -236,7 +238,7 @@ it('nor does a TokenReview wait behind all those of somebody else', async () => 
   const many = places.map((at) => ask('otto', `held by otto ${at}`));
   while (held.length < 64) await turn();
   const few = ask('anna', 'late for anna');
-  // By then hers is there, too.
+  // After this round trip, the second user's request has reached the server too.
   await server.ask('/livez');
   while (answered.length <= places.length) {
     held.shift()?.();
@@ -246,10 +248,11 @@ it('nor does a TokenReview wait behind all those of somebody else', async () => 
   expect(answered.indexOf('anna')).toBeLessThan(150);
 });
 
-it('of many tokens that wait for a webhook which hangs, the last are refused', async () => {
+it('rejects token reviews beyond the queue limit while the webhook hangs', async () => {
   const silent = createTcpServer().listen(0, '127.0.0.1');
   await once(silent, 'listening');
-  const { port } = silent.address() as AddressInfo; // as: it listens
+  // Safe because the server is listening on a TCP port.
+  const { port } = silent.address() as AddressInfo;
   const end = new AbortController();
   const judge = new TokenWebhook({
     place: {
@@ -269,7 +272,7 @@ it('of many tokens that wait for a webhook which hangs, the last are refused', a
   silent.close();
 });
 
-it('a kubeconfig that cannot be used is a mistake at the start', async () => {
+it('fails startup if the webhook kubeconfig is invalid', async () => {
   const path = join(folder, 'faulty.yaml');
   const messageFor = async (text: string): Promise<string> => {
     await writeFile(path, text);

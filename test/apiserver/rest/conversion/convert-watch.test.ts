@@ -1,10 +1,10 @@
-// What a webhook converts is watched in the version that was asked for, down to its bookmarks.
+// Checks that a watch with webhook conversion sends bookmarks in the requested version.
 import { expect, it } from '@jest/globals';
 import { ConvertingSink } from '../../../../apiserver/rest/conversion/convert-watch.js';
 import type { WatchFrameEvent } from '../../../../apiserver/storage/cache/watch-cache-types.js';
 import { Codec } from '../../../../apiserver/storage/codec.js';
 
-it('tells where the state ends in the version that is watched', () => {
+it('converts the initial-events-end bookmark to the watched version', () => {
   const sent: WatchFrameEvent[] = [];
   const sink = {
     send: (events: readonly WatchFrameEvent[]) => sent.push(...events) > 0,

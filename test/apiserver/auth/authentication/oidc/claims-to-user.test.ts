@@ -1,4 +1,4 @@
-// The user that claims make by the rules of a file, or why they make none, in the words of kube-apiserver.
+// Tests the mapping from JWT claims to a user. Error messages match kube-apiserver.
 import { describe, expect, it } from '@jest/globals';
 import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
 import { userOfClaims } from '../../../../../apiserver/auth/authentication/oidc/claims-to-user.js';
@@ -6,19 +6,22 @@ import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-obje
 
 const username = { claim: 'sub', prefix: 'x:' };
 
-/** `mappings` of claims beside the name, then more of the entry. */
+/**
+ * Maps claims to a user. `mappings` extends claimMappings, and `more` extends the JWT authenticator
+ * entry.
+ */
 async function made(claims: JsonObject, mappings: JsonObject = {}, more: JsonObject = {}) {
   const issuer = { url: 'https://a', audiences: ['a'] };
   const entry = { issuer, claimMappings: { username, ...mappings }, ...more };
   const [rules] = rulesOf({ jwt: [entry] }, []).jwt;
-  return userOfClaims(claims, rules!); // there is one entry
+  return userOfClaims(claims, rules!); // Safe because there is one entry.
 }
 
 const asMail = { username: { claim: 'email', prefix: '' } };
 const byExpression = (name: string) => ({ [name]: { expression: 'claims.v' } });
 
-describe('a user', () => {
-  it('has names and groups of the issuer, and the facts that a token tells of him', async () => {
+describe('the mapped user', () => {
+  it('has the username, groups and extra values from the claims', async () => {
     const groups = { claim: 'roles', prefix: '' };
     const extra = [
       { key: 'z.example.com/a', valueExpression: '["b", "", "c"]' },
@@ -33,7 +36,7 @@ describe('a user', () => {
     });
   });
 
-  it('is shown to conditions before everybody’s group is his, and with all keys as they are', async () => {
+  it('reaches userValidationRules without system:authenticated and with unescaped extra keys', async () => {
     const extra = [{ key: 'a.example.com/b__dot__c', valueExpression: '"d"' }];
     const expression = 'user.groups == [] && user.extra["a.example.com/b__dot__c"] == ["d"]';
     const rules = { userValidationRules: [{ expression }] };
@@ -41,7 +44,7 @@ describe('a user', () => {
   });
 });
 
-describe('nobody is made', () => {
+describe('claim mapping fails', () => {
   it.each<[JsonObject, JsonObject, string]>([
     [{}, {}, 'parse username claims "sub": claim not present'],
     [{ sub: null }, {}, 'username claim "sub" is empty'],
@@ -84,7 +87,7 @@ describe('nobody is made', () => {
       byExpression('uid'),
       "error evaluating uid claim expression: expression 'claims.v' resulted in error: no such key: v",
     ],
-  ])('of %j with %j', async (claims, mappings, why) => {
+  ])('for the claims %j with the mappings %j', async (claims, mappings, why) => {
     await expect(made(claims, mappings)).rejects.toMatchObject({ message: `oidc: ${why}` });
   });
 
@@ -100,7 +103,7 @@ describe('nobody is made', () => {
       { c: 'a', n: 1 },
       'error evaluating user info validation rule: validation expression \'user.uid != ""\' failed: ',
     ],
-  ])('where %j is not what is demanded', async (claims, why) => {
+  ])('if %j violates a validation rule', async (claims, why) => {
     const rules = {
       claimValidationRules: [
         { claim: 'c', requiredValue: 'a' },

@@ -1,4 +1,5 @@
-// What an AuthenticationConfiguration may not say, in the words of kube-apiserver 1.34: these were its answers to the same files.
+// Tests the validation of AuthenticationConfiguration. The expected messages were recorded from
+// kube-apiserver 1.34 with the same files.
 import { describe, expect, it } from '@jest/globals';
 import { parseConfiguration } from '../../../../../apiserver/auth/authentication/oidc/configuration.js';
 import { rulesOf } from '../../../../../apiserver/auth/authentication/oidc/config-validation.js';
@@ -15,7 +16,7 @@ function faultOf(text: string): string {
   return '';
 }
 
-describe('a file that cannot be read', () => {
+describe('a file that cannot be decoded', () => {
   it.each([
     ['', 'empty config data'],
     ['kind: AuthenticationConfiguration\njwt: []\n', "Object 'apiVersion' is missing"],
@@ -31,12 +32,12 @@ describe('a file that cannot be read', () => {
       `${head}jwt: [{issuer: {url: 5}}]`,
       'json: cannot unmarshal number into field jwt[0].issuer.url of type string',
     ],
-  ])('%j', (text, why) => {
+  ])('is rejected: %j', (text, why) => {
     expect(faultOf(text)).toBe(why);
   });
 });
 
-it('all that is wrong is told at once', () => {
+it('reports all validation errors together', () => {
   expect(
     faultOf(`${head}jwt:
 - issuer: {url: https://a, audiences: [a, b]}
@@ -99,11 +100,11 @@ describe('an issuer', () => {
   claimMappings: {username: {claim: sub, prefix: ""}}`,
       'jwt[1].issuer.url: Duplicate value: "https://a"',
     ],
-  ])('%s', (text, why) => {
+  ])('is rejected: %s', (text, why) => {
     expect(faultOf(text)).toContain(why);
   });
 
-  it('loops over a claim where it says that it may', () => {
+  it('can iterate over a claim only through dyn()', () => {
     const over = (list: string): string => {
       const username = `{expression: "${list}.filter(x, x != 'a').join()"}`;
       return faultOf(withIssuer('{url: https://a, audiences: [a]}', username));
@@ -112,7 +113,7 @@ describe('an issuer', () => {
     expect(over('dyn(claims.a)')).toBe('');
   });
 
-  it('may name a user by an address that somebody has verified', () => {
+  it('can use the email claim as the username if the expression checks email_verified', () => {
     const name = 'claims.email_verified ? claims.email : claims.sub';
     expect(faultOf(withIssuer('{url: https://a, audiences: [a]}', `{expression: "${name}"}`))).toBe(
       '',
@@ -120,7 +121,7 @@ describe('an issuer', () => {
   });
 });
 
-it('what stands there twice is told as that, and nothing else of it', () => {
+it('reports only the Duplicate error for a duplicated entry', () => {
   expect(
     faultOf(`${head}jwt:
 - issuer: {url: https://a, audiences: [a]}
@@ -133,7 +134,7 @@ it('what stands there twice is told as that, and nothing else of it', () => {
   );
 });
 
-it('of too many issuers none is looked at', () => {
+it('reports only the count if there are more than 64 issuers', () => {
   const jwt = Array.from({ length: 65 }, () => '{}').join(', ');
   const anonymous = 'anonymous: {conditions: [{path: /x}]}\n';
   expect(faultOf(`${head}${anonymous}jwt: [${jwt}]`)).toBe(

@@ -8,9 +8,10 @@ import { fetchJson } from '../../../../../apiserver/auth/authentication/oidc/fet
 import { root, serverOf } from '../../../../support/ca-hierarchy.js';
 import { TestIssuer } from '../../../../support/issuer.js';
 
-it('an issuer that never answers is given up, whatever memory is cleared meanwhile', async () => {
+it('times out on an unresponsive issuer even if garbage collection runs meanwhile', async () => {
   setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as () => void; // as: what the flag exposes
+  // Safe because --expose-gc defines this function.
+  const collect = runInNewContext('gc') as () => void;
   const issuer = await TestIssuer.start();
   issuer.isSilent = true;
   const agent = new Agent({ ca: issuer.authority });

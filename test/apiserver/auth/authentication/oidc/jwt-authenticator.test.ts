@@ -1,4 +1,4 @@
-// Issuers over time: those that are away, that change their keys, and a configuration that changes.
+// Tests JWT authentication during issuer outages, key rotation and configuration reloads.
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,7 +50,7 @@ function open(ca = issuer.authority): Issuers {
   });
 }
 
-/** As often as it takes, each in a turn of its own. */
+/** Polls the predicate once per event-loop iteration until it is true. */
 async function until(isSo: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await isSo())) await nextTurn();
 }
@@ -59,7 +59,7 @@ const isTaken = async (issuers: Issuers, token: string): Promise<boolean> =>
   (await issuers.authenticate(token, api))?.type === 'user';
 
 describe('an issuer', () => {
-  it('that is away is asked every ten seconds, and told of once', async () => {
+  it('that is unavailable is retried every ten seconds and reported once', async () => {
     issuer.isAway = true;
     const issuers = open();
     void issuers.find();
@@ -79,7 +79,7 @@ describe('an issuer', () => {
     expect(told).toHaveLength(1);
   });
 
-  it('that switches to another protocol is asked again', async () => {
+  it('that responds with a protocol upgrade is retried', async () => {
     issuer.switchesProtocol = true;
     const issuers = open();
     void issuers.find();
@@ -92,19 +92,21 @@ describe('an issuer', () => {
     expect(await isTaken(issuers, await issuer.token())).toBe(true);
   });
 
-  it('may change its keys: the new one counts soon, the old one for some minutes', async () => {
+  it('can rotate its keys, and the old key is rejected after the JWKS is fetched again', async () => {
     const issuers = open();
     await issuers.find();
     const [before] = issuer.keys;
     issuer.keys = [await issuerKey('second')];
     expect(await isTaken(issuers, await issuer.token())).toBe(false);
-    expect(await isTaken(issuers, await issuer.token({}, { key: before! }))).toBe(true); // there is one
+    // Safe because the issuer starts with one key.
+    expect(await isTaken(issuers, await issuer.token({}, { key: before! }))).toBe(true);
     clock.advance(10_000);
     expect(await isTaken(issuers, await issuer.token())).toBe(true);
-    expect(await isTaken(issuers, await issuer.token({ jti: '2' }, { key: before! }))).toBe(false); // there is one
+    // Safe because the issuer starts with one key.
+    expect(await isTaken(issuers, await issuer.token({ jti: '2' }, { key: before! }))).toBe(false);
   });
 
-  it('that goes away is believed by the keys that are known', async () => {
+  it('that becomes unavailable still has its tokens verified with the cached keys', async () => {
     const issuers = open();
     await issuers.find();
     issuer.isAway = true;
@@ -115,7 +117,7 @@ describe('an issuer', () => {
     expect(await isTaken(issuers, await issuer.token({ exp, jti: '2' }))).toBe(true);
   });
 
-  it('is asked for its keys also while no tokens come: one that it took back is not good for the next', async () => {
+  it('has its JWKS refreshed while idle, so a withdrawn key is rejected', async () => {
     const issuers = open();
     await issuers.find();
     const [before] = issuer.keys;
@@ -124,7 +126,8 @@ describe('an issuer', () => {
     await until(() => issuer.asked.length === 3);
     const exp = clock.now() / 1000 + 60;
     expect(await isTaken(issuers, await issuer.token({ exp }))).toBe(true);
-    expect(await isTaken(issuers, await issuer.token({ exp }, { key: before! }))).toBe(false); // there is one
+    // Safe because the issuer starts with one key.
+    expect(await isTaken(issuers, await issuer.token({ exp }, { key: before! }))).toBe(false);
   });
 
   it.each([
@@ -156,7 +159,7 @@ describe('an issuer', () => {
     expect(await isTaken(issuers, await issuer.token())).toBe(true);
   });
 
-  it('may write times as texts', async () => {
+  it('may encode time claims as strings', async () => {
     const issuers = open();
     await issuers.find();
     const isTakenWith = async (exp: string) => isTaken(issuers, await issuer.token({ exp }));
@@ -165,7 +168,7 @@ describe('an issuer', () => {
     expect(await isTakenWith('tomorrow')).toBe(false);
   });
 
-  it('is remembered for a token no longer than that holds', async () => {
+  it('does not have a token cached beyond its expiry', async () => {
     const issuers = open();
     await issuers.find();
     const token = await issuer.token({ exp: clock.now() / 1000 + 5 });
@@ -175,7 +178,7 @@ describe('an issuer', () => {
   });
 });
 
-it('a changed configuration counts when it is right, and its issuers answer', async () => {
+it('reloads a changed configuration only if it is valid', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'frontdesk-issuers-'));
   const file = join(folder, 'authentication.yaml');
   const write = async (prefix: string, more = ''): Promise<void> => {

@@ -1,4 +1,4 @@
-// Tokens of an OpenID Connect issuer: an issuer that speaks the protocol, a server that is told of it, and what comes of each token.
+// Tests OIDC authentication end to end against a test issuer.
 import { createHmac } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,12 +15,15 @@ interface Review {
   readonly error?: string;
 }
 
-/** As the server sees the token. It may have been started a moment before its issuer was found. */
+/**
+ * Sends a TokenReview. Retries while the authenticator is not initialized, because the server can
+ * start before OIDC discovery completes.
+ */
 async function review(server: TestServer, token: string): Promise<Review> {
   const asked = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
   for (;;) {
     const { json } = await server.post('/apis/authentication.k8s.io/v1/tokenreviews', asked);
-    const { status } = json as { status: Review }; // as: what a review answers
+    const { status } = json as { status: Review }; // Safe because the response is a TokenReview.
     if (status.error?.includes('not initialized') !== true) return status;
   }
 }
@@ -82,7 +85,7 @@ const configuration = (jwt: object, more: object = {}): string =>
   });
 
 describe('the --oidc-* flags', () => {
-  it('let in who has a token of the issuer, by a name that is its own', async () => {
+  it('authenticate a token and prefix the username with the issuer URL', async () => {
     const server = await start([...flags(), '--oidc-groups-claim=groups']);
     const token = await issuer.token({ groups: ['dev', 'ops'], jti: 'abc' });
     expect(await review(server, token)).toEqual({
@@ -98,7 +101,7 @@ describe('the --oidc-* flags', () => {
     expect(await codeWith(server, token, '/api/v1/nodes')).toBe(403);
   });
 
-  it('say which claim is the name, what stands before it, and what else must be claimed', async () => {
+  it('configure the username claim, the groups prefix and required claims', async () => {
     const server = await start([
       ...flags(),
       '--oidc-username-claim=email',
@@ -132,7 +135,7 @@ describe('the --oidc-* flags', () => {
 });
 
 describe('a token', () => {
-  it('that is forged, too old, too new or for others lets nobody in', async () => {
+  it('that is forged, expired, not yet valid or for another audience is rejected', async () => {
     const server = await start(flags());
     const good = await issuer.token();
     expect((await review(server, good)).authenticated).toBe(true);
@@ -140,7 +143,7 @@ describe('a token', () => {
     const now = Math.floor(systemClock.now() / 1000);
     const stranger = await issuerKey('first');
     const [own] = issuer.keys;
-    const secret = await exportSPKI(own!.publicKey); // there is one
+    const secret = await exportSPKI(own!.publicKey); // Safe because the issuer has one key.
     const shared = `${encode({ alg: 'HS256', kid: 'first' })}.${payload}`;
     const hmac = createHmac('sha256', secret).update(shared).digest('base64url');
     const bad: Readonly<Record<string, [token: string, why: string]>> = {
@@ -174,7 +177,7 @@ describe('a token', () => {
     }
   });
 
-  it('with a key that nobody knows does not have the issuer asked each time', async () => {
+  it('signed with an unknown key does not trigger a JWKS fetch on every request', async () => {
     const server = await start(flags());
     const stranger = await issuerKey('stranger');
     const token = await issuer.token({}, { key: stranger });
@@ -184,18 +187,19 @@ describe('a token', () => {
     expect(issuer.asked.length).toBe(before);
   });
 
-  it('may be signed with any of several keys without saying which', async () => {
+  it('without a kid is verified against all published keys', async () => {
     const before = issuer.keys;
     issuer.keys = [await issuerKey('a'), await issuerKey('b')];
     const server = await start(flags());
-    const token = await issuer.token({}, { key: issuer.keys[1]!, kid: undefined }); // there are two
+    // Safe because there are two keys.
+    const token = await issuer.token({}, { key: issuer.keys[1]!, kid: undefined });
     expect((await review(server, token)).authenticated).toBe(true);
     issuer.keys = before;
   });
 });
 
 describe('--authentication-config', () => {
-  it('maps claims by expressions, and refuses by rules', async () => {
+  it('maps claims with CEL expressions and enforces validation rules', async () => {
     const server = await configured({
       claimMappings: {
         username: { expression: '"ext:" + claims.sub' },
@@ -233,7 +237,7 @@ describe('--authentication-config', () => {
     );
   });
 
-  it('says which paths are open to anybody', async () => {
+  it('limits anonymous access to the listed paths', async () => {
     const more = { anonymous: { enabled: true, conditions: [{ path: '/livez' }] } };
     const server = await configured({}, more);
     const codes = ['/livez', '/readyz', '/version'].map(
