@@ -1,4 +1,5 @@
-// CEL rules of custom resources: what breaks them, in the real server's words, and what a definition may ask.
+// Tests x-kubernetes-validations: evaluation with kube-apiserver's error messages, and validation
+// of the rules in a CRD.
 import { describe, expect, it } from '@jest/globals';
 import { ruleErrors } from '../../../apiserver/crd/cel-validation/validate-object.js';
 import { definitionRuleErrors } from '../../../apiserver/crd/cel-validation/validate-crd-rules.js';
@@ -38,31 +39,31 @@ function told(
   return { errors: found.map(({ field, message }) => `${field}: ${message}`), warnings };
 }
 
-describe('a value that breaks a rule', () => {
+describe('a failed validation rule', () => {
   const spec = ruled(object({ min: whole, max: whole }), { rule: 'self.min <= self.max' });
   it.each<[string, Rule, string]>([
     [
-      'says the rule',
+      'reports the rule by default',
       { rule: 'self.min <= self.max' },
       'spec: Invalid value: failed rule: self.min <= self.max',
     ],
     [
-      'says its message',
+      'reports its message',
       { rule: 'self.min <= self.max', message: 'no' },
       'spec: Invalid value: no',
     ],
     [
-      'says what its expression makes',
+      'reports the result of its messageExpression',
       { rule: 'self.min <= self.max', messageExpression: `'min ' + string(self.min)` },
       'spec: Invalid value: min 2',
     ],
     [
-      'is told of where the rule says, for the reason it has',
+      'uses its fieldPath and reason',
       { rule: 'self.min <= self.max', fieldPath: '.min', reason: 'FieldValueForbidden' },
       'spec.min: Forbidden: failed rule: self.min <= self.max',
     ],
     [
-      'fails where there is nothing to compare',
+      'reports a compile error for an undefined field',
       { rule: 'self.other > 1' },
       'spec: Invalid value: "object": rule compile error',
     ],
@@ -73,7 +74,7 @@ describe('a value that breaks a rule', () => {
     ]);
   });
 
-  it('names the message when it cannot be evaluated', () => {
+  it('includes its message in an evaluation error', () => {
     const rule = { rule: 'self[3] > 0', message: 'has four items' };
     const list = ruled({ type: 'array', items: whole }, rule);
     expect(told(object({ list }), { list: [1] }).errors).toEqual([
@@ -81,7 +82,7 @@ describe('a value that breaks a rule', () => {
     ]);
   });
 
-  it('is told of at its place in lists and maps', () => {
+  it('is reported with the list index or map key', () => {
     const schema = object({
       list: { type: 'array', items: spec },
       map: { type: 'object', additionalProperties: spec },
@@ -93,13 +94,13 @@ describe('a value that breaks a rule', () => {
     ]);
   });
 
-  it('is an error in kind, whether it has changed or not', () => {
+  it('on kind is an error even if the value is unchanged', () => {
     const schema = object({ kind: ruled({ type: 'string' }, { rule: `self == 'Other'` }) });
     const { errors } = told(schema, { kind: 'Thing' }, { kind: 'Thing' });
     expect(errors).toEqual([`kind: Invalid value: "Thing": failed rule: self == 'Other'`]);
   });
 
-  it('ends all rules when its message takes too long to make', () => {
+  it('stops validation when its messageExpression exceeds the cost limit', () => {
     const messageExpression = 'lists.range(900000).map(x, string(x)).join()';
     const rules = [{ rule: 'self > 5', messageExpression }, { rule: 'self > 6' }];
     const { errors } = told(object({ a: ruled(whole, ...rules) }), { a: 1 });
@@ -108,7 +109,7 @@ describe('a value that breaks a rule', () => {
     ]);
   });
 
-  it('may stay as it is: then it is a warning', () => {
+  it('is ratcheted to a warning when the value is unchanged', () => {
     const schema = object({ spec, other: whole });
     const old = { spec: { min: 2, max: 1 }, other: 1 };
     expect(told(schema, { ...old, other: 2 }, old)).toEqual({
@@ -118,7 +119,7 @@ describe('a value that breaks a rule', () => {
     expect(told(schema, { spec: { min: 3, max: 1 } }, old).errors).toHaveLength(1);
   });
 
-  it('may stay in a list of maps whose order has changed', () => {
+  it('is ratcheted when a map-type list is only reordered', () => {
     const list: SchemaNode = {
       type: 'array',
       'x-kubernetes-list-type': 'map',
@@ -134,14 +135,14 @@ describe('a value that breaks a rule', () => {
 
 describe('oldSelf', () => {
   const frozen = ruled({ type: 'string' }, { rule: 'self == oldSelf', message: 'frozen' });
-  it('is asked where there is an old value', () => {
+  it('rules run only when there is an old value', () => {
     const schema = object({ a: frozen });
     expect(told(schema, { a: 'x' }).errors).toEqual([]);
     expect(told(schema, { a: 'x' }, {}).errors).toEqual([]);
     expect(told(schema, { a: 'x' }, { a: 'y' }).errors).toEqual(['a: Invalid value: "x": frozen']);
   });
 
-  it('is optional when the rule says so', () => {
+  it('is optional with optionalOldSelf', () => {
     const rule = {
       rule: `oldSelf.hasValue() || self == 'first'`,
       optionalOldSelf: true,
@@ -152,7 +153,7 @@ describe('oldSelf', () => {
     expect(told(schema, { a: 'x' }, { a: 'y' }).errors).toEqual([]);
   });
 
-  it('is no optional value to a message, which falls back', () => {
+  it('is not optional in messageExpression, which falls back to message', () => {
     const rule = {
       rule: 'oldSelf.orValue(self) == self',
       optionalOldSelf: true,
@@ -163,7 +164,7 @@ describe('oldSelf', () => {
     expect(told(schema, { a: 'x' }, { a: 'y' }).errors).toEqual(['a: Invalid value: "x": stays']);
   });
 
-  it('is that of the same keys in a list of maps', () => {
+  it('is correlated by key in a map-type list', () => {
     const items = object({ name: { type: 'string' }, a: frozen });
     const schema = object({
       list: {
@@ -194,7 +195,7 @@ describe('oldSelf', () => {
   });
 });
 
-it('ends when an object has cost all it may', () => {
+it('stops validation when the cost limit is exceeded', () => {
   const quadratic = ruled(
     { type: 'array', items: whole },
     { rule: 'self.all(a, self.all(b, a == b))' },
@@ -206,7 +207,7 @@ it('ends when an object has cost all it may', () => {
   ]);
 });
 
-describe('a definition is refused', () => {
+describe('rejects a CRD', () => {
   const problems = (schema: SchemaNode): string[] =>
     atOnce(definitionRuleErrors(schema, 'schema')).map(
       ({ field, message }) => `${field}: ${message}`,
@@ -218,12 +219,12 @@ describe('a definition is refused', () => {
       /rule: Invalid value: .*undefined field 'x'/,
     ],
     [
-      'whose rule is no condition',
+      'whose rule is not boolean',
       ruled(object({ a: whole }), { rule: 'self.a' }),
       /\{"Rule":"self\.a","Message":"",.*"OptionalOldSelf":null\}: cel expression must evaluate to a bool/,
     ],
     [
-      'whose rule may cost too much',
+      'whose rule exceeds the estimated cost budget',
       object({
         a: ruled(
           { type: 'array', items: { type: 'string' } },
@@ -233,19 +234,19 @@ describe('a definition is refused', () => {
       /estimated rule cost exceeds budget by factor of more than 100x/,
     ],
     [
-      'whose rule looks at old items that nobody can tell apart',
+      'whose rule uses oldSelf on uncorrelatable items',
       object({
         a: { type: 'array', maxItems: 2, items: ruled(whole, { rule: 'self == oldSelf' }) },
       }),
       /oldSelf cannot be used on the uncorrelatable portion of the schema within schema\.properties\[a\]/,
     ],
     [
-      'whose rule asks for no old value that might be missing',
+      'that sets optionalOldSelf without using oldSelf',
       ruled(object({ a: whole }), { rule: 'true', optionalOldSelf: false }),
       /optionalOldSelf: Invalid value: false: may not be set if oldSelf is not used in rule/,
     ],
     [
-      'whose fieldPath leads nowhere, whatever its rules are',
+      'with an invalid fieldPath, without compiling the rule',
       ruled(object({ a: whole }), { rule: 'nothing', fieldPath: '.b' }),
       /^[^\n]+fieldPath: Invalid value: ".b": must be a valid path$/,
     ],
@@ -254,7 +255,7 @@ describe('a definition is refused', () => {
   });
 });
 
-describe('a definition is accepted', () => {
+describe('accepts a CRD', () => {
   const text: SchemaNode = { type: 'string', maxLength: 9 };
   const flag: SchemaNode = { type: 'boolean' };
   const texts: SchemaNode = { type: 'object', additionalProperties: text, maxProperties: 16 };
@@ -265,15 +266,15 @@ describe('a definition is accepted', () => {
       ruled(object({ flag, text }), { rule: 'self.flag', messageExpression: 'self.text' }),
     ],
     [
-      'whose rule matches names of members, which cannot be limited',
+      'whose rule matches map keys, which have no maxLength',
       ruled(texts, { rule: `self.all(name, name.matches('^[a-z]{1,63}$'))` }),
     ],
     [
-      'whose rule splits names of members',
+      'whose rule splits map keys',
       ruled(texts, { rule: `self.all(name, name.split('/')[0].size() < 253)` }),
     ],
     [
-      'whose rule compares objects, which count as nothing',
+      'whose rule compares objects, whose estimated size is 0',
       ruled(object({ endless: { type: 'string' } }), { rule: 'self == oldSelf' }),
     ],
     [
@@ -290,7 +291,7 @@ describe('a definition is accepted', () => {
   });
 });
 
-it('looks once at what was there before, however many rules are broken', () => {
+it('does not compare the old object again for each failed rule', () => {
   const small = ruled(whole, { rule: 'self < 5' });
   const schema = object({ kept: whole, gone: whole, items: { type: 'array', items: small } });
   let timesRead = 0;

@@ -1,4 +1,5 @@
-// What a real API server said of schemas of definitions, good and faulty, this one says, too; and what it says of very large ones.
+// Compares CRD schema validation with responses recorded from kube-apiserver, and tests the limits
+// on very large schemas.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { checkSize, checkSpec } from '../../../apiserver/crd/validation/spec.js';
@@ -13,13 +14,15 @@ import { definition, specOf } from '../controllers/definitions.js';
 const recorded = new URL('../../../../test/apiserver/crd/schema-answers.txt', import.meta.url);
 const root = 'spec.validation.openAPIV3Schema';
 
-/** `a {"type":"array"}`, and a line for each problem. */
+/** Validates a case such as `a {"type":"array"}`. Returns it with one more line for each error. */
 function answer(question: string): string {
   const [, where = '', text = ''] = /^(\S+) (.*)$/.exec(question) ?? [];
-  const schema = JSON.parse(text) as JsonObject; // as: so they are written
+  // Safe because every recorded case is a JSON object.
+  const schema = JSON.parse(text) as JsonObject;
   const isWhole = where === 'root';
   const version = { schema: isWhole ? { type: undefined, ...schema } : specOf({ a: schema }) };
-  const object = structuredClone(definition([version]) as JsonObject) as KubeObject; // as: a whole definition
+  // Safe because this is a complete CRD.
+  const object = structuredClone(definition([version]) as JsonObject) as KubeObject;
   customResourceDefinition.applyDefaults?.(object);
   const place = isWhole ? root : `${root}.properties[spec].properties[a]`;
   const problems = checkSpec(object).map(({ field, message }) =>
@@ -28,19 +31,20 @@ function answer(question: string): string {
   return [question, ...problems].join('\n');
 }
 
-it('schemas are judged as by a real API server', () => {
+it('schema validation matches kube-apiserver', () => {
   const [, ...answers] = readFileSync(recorded, 'utf8').trimEnd().split('\n\n');
   const ours = answers.map((text) => answer(text.split('\n', 1)[0] ?? ''));
   expect(ours.join('\n\n')).toBe(answers.join('\n\n'));
 });
 
-describe('a schema of thousands of members', () => {
+describe('a schema with thousands of properties', () => {
   const members = (make: (number: number) => SchemaNode): SchemaNode => {
     const nodes = Array.from({ length: 20_000 }, (_, number) => [`a${number}`, make(number)]);
-    return { type: 'object', properties: Object.fromEntries(nodes) as Record<string, SchemaNode> }; // as: made here
+    // Safe because the nodes are built above.
+    return { type: 'object', properties: Object.fromEntries(nodes) as Record<string, SchemaNode> };
   };
 
-  it('has no more patterns than can be read in time, each counted once', () => {
+  it('is limited in its number of distinct patterns', () => {
     const said = (schema: SchemaNode): string[] =>
       structuralErrors(schema, 'P').map(({ field, message }) => `${field}: ${message}`);
     expect(said(members((number) => ({ type: 'string', pattern: `a${number}` })))).toEqual([
@@ -49,9 +53,10 @@ describe('a schema of thousands of members', () => {
     expect(said(members(() => ({ type: 'string', pattern: '^a+$' })))).toEqual([]);
   });
 
-  it('is refused when it has a legal size and half a million branches, unless it is there already', () => {
+  it('is rejected with 480,000 allOf branches, unless it is unchanged on update', () => {
     const schema = { type: 'object', allOf: Array.from({ length: 480_000 }, () => ({})) };
-    const object = definition([{ schema }]) as JsonObject as KubeObject; // as: a whole definition
+    // Safe because this is a complete CRD.
+    const object = definition([{ schema }]) as JsonObject as KubeObject;
     const labelled = { ...object, metadata: { ...object.metadata, labels: { a: 'b' } } };
     expect(checkSpec(object)).toEqual([]);
     expect(checkSize(labelled, object)).toEqual([]);
@@ -64,7 +69,7 @@ describe('a schema of thousands of members', () => {
     ]);
   });
 
-  it('is told of no more faults than an answer has room for', () => {
+  it('stops collecting errors at the limit', () => {
     const untyped = members(() => ({}));
     expect(structuralErrors(untyped, 'P')).toHaveLength(violationsMax + 1);
     const foreign = members(() => ({ $ref: '#/a' }));

@@ -1,4 +1,4 @@
-// CEL rules of a custom resource that its schema refuses already: they are not run, and the answer says so.
+// CEL rules are skipped when schema validation has already failed, and the response reports that.
 import { expect, it } from '@jest/globals';
 import { startCluster } from '../../../apiserver/index.js';
 
@@ -8,7 +8,7 @@ const schema = {
   'x-kubernetes-validations': [{ rule: `self.colour == 'red'`, message: 'is red' }],
 };
 
-it('are not run on a value that is none of the choices', async () => {
+it('skips CEL rules when a value violates an enum', async () => {
   const definition = {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',

@@ -1,4 +1,4 @@
-// The forms of answers and bodies, over HTTPS.
+// Tests response formats and request body handling over HTTPS.
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { gunzipSync } from 'node:zlib';
@@ -13,12 +13,12 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-describe('the form of an answer', () => {
+describe('a response', () => {
   beforeAll(async () => {
     await server.post(configmaps, configmap('form', { a: '1' }));
   });
 
-  it('carries what proxies and people need to know', async () => {
+  it('has the content type, cache control, audit ID and APF headers', async () => {
     const { headers } = await server.ask(`${configmaps}/form`);
     expect(headers).toMatchObject({
       'content-type': 'application/json',
@@ -31,7 +31,7 @@ describe('the form of an answer', () => {
     expect(named.headers['audit-id']).toBe('mine-1');
   });
 
-  it('has no body where there is nothing to say', async () => {
+  it('with status 204 has no body or content headers', async () => {
     const spec = { containers: [{ name: 'c', image: 'i' }] };
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'idle' }, spec };
     await server.post('/api/v1/namespaces/default/pods', pod);
@@ -41,7 +41,7 @@ describe('the form of an answer', () => {
     expect(headers).not.toHaveProperty('content-length');
   });
 
-  it('is compact for programs and indented for people', async () => {
+  it('is compact by default and indented for curl, wget and browsers', async () => {
     const compact = await server.ask(`${configmaps}/form`);
     expect(compact.text).toMatch(/^\{"kind".*\}\n$/);
     for (const agent of ['curl/8.0', 'Wget/1.2', 'Mozilla/5.0 (X11)']) {
@@ -53,7 +53,7 @@ describe('the form of an answer', () => {
     expect((await server.ask(`${configmaps}/form?pretty=false`, asked)).text).toBe(compact.text);
   });
 
-  it('is YAML when asked, also for errors', async () => {
+  it('is YAML on request, including errors', async () => {
     const headers = { Accept: 'application/yaml' };
     const object = await server.ask(`${configmaps}/form`, { headers });
     expect(object.headers['content-type']).toBe('application/yaml');
@@ -63,7 +63,7 @@ describe('the form of an answer', () => {
     expect(missing.text).toContain('\nreason: NotFound\n');
   });
 
-  it('is a table when asked', async () => {
+  it('is a Table on request', async () => {
     const headers = { Accept: 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json' };
     const one = await server.ask(`${configmaps}/form`, { headers });
     expect(one.json).toMatchObject({
@@ -76,7 +76,7 @@ describe('the form of an answer', () => {
     expect(bad.code).toBe(400);
   });
 
-  it('is the same in pieces, for a long list, as it would be whole', async () => {
+  it('for a long list is streamed with the same content in every format', async () => {
     const secrets = '/api/v1/namespaces/default/secrets';
     const names = Array.from({ length: 101 }, (_, index) => `long-${index}`);
     for (const name of names)
@@ -97,7 +97,7 @@ describe('the form of an answer', () => {
     }
   });
 
-  it('is metadata alone when asked, of objects and lists', async () => {
+  it('is PartialObjectMetadata on request, for objects and lists', async () => {
     const accept = (as: string) => ({
       headers: { Accept: `application/json;as=${as};g=meta.k8s.io;v=v1` },
     });
@@ -125,7 +125,7 @@ describe('the form of an answer', () => {
     expect(review.code).toBe(406);
   });
 
-  it('is packed when it is big and the client can unpack', async () => {
+  it('is gzipped when it is large and the client accepts gzip', async () => {
     const big = Object.fromEntries(['a', 'b', 'c'].map((key) => [key, 'x'.repeat(60_000)]));
     await server.post(configmaps, configmap('big', big));
     const packed = await server.ask(`${configmaps}/big`, {
@@ -149,7 +149,7 @@ describe('the form of an answer', () => {
     expect([answer.code, answer.text]).toEqual([200, '']);
   });
 
-  it('of discovery and OpenAPI is known by its tag', async () => {
+  it('for the OpenAPI index supports ETag and If-None-Match', async () => {
     const first = await server.ask('/openapi/v3');
     expect(first.code).toBe(200);
     const tag = first.headers.etag ?? '';
@@ -162,7 +162,7 @@ describe('the form of an answer', () => {
 describe('a request body', () => {
   const create = { method: 'POST', headers: { 'Content-Type': 'application/json' } };
 
-  it('of more than 3 MiB is refused before it is read', async () => {
+  it('over 3 MiB is rejected before it is read', async () => {
     const body = Buffer.alloc(3 * 1024 * 1024 + 1, 0x20);
     const answer = await server.ask(configmaps, { ...create, body });
     expect(answer.code).toBe(413);
@@ -172,7 +172,7 @@ describe('a request body', () => {
     });
   });
 
-  it('without a length is refused when it grows too long', async () => {
+  it('without Content-Length is rejected once it exceeds the limit', async () => {
     const answer = await new Promise<number | undefined>((resolve, reject) => {
       const sent = request(server.options(configmaps, create), (response) => {
         response.resume();
@@ -185,7 +185,7 @@ describe('a request body', () => {
     expect(answer).toBe(413);
   });
 
-  it('that stops in the middle changes nothing', async () => {
+  it('that is truncated creates nothing', async () => {
     const sent = request(
       server.options(configmaps, {
         ...create,

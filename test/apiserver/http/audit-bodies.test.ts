@@ -1,4 +1,4 @@
-// What the audit log says was sent: the same, however it was written down, and whatever the policy leaves out.
+// Tests requestObject in audit events for different encodings and with omitManagedFields.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from '@jest/globals';
@@ -48,12 +48,12 @@ beforeAll(async () => {
   await server.stop();
   const lines = (await readFile(log, 'utf8')).trimEnd().split('\n');
   events = lines
-    .map((line) => JSON.parse(line) as Event) // as: one event a line
+    .map((line) => JSON.parse(line) as Event) // Safe because each line is one audit event.
     .filter(({ requestURI }) => requestURI.startsWith(configmaps));
   await first.stop();
 });
 
-it('an object is written down as it was understood: in YAML, behind blanks, among unknown fields', () => {
+it('logs the decoded object for YAML, leading whitespace and unknown fields', () => {
   const made = events.filter(({ verb }) => verb === 'create');
   expect(made).toHaveLength(3);
   for (const [at, name] of ['a', 'b', 'c'].entries()) {
@@ -65,7 +65,7 @@ it('an object is written down as it was understood: in YAML, behind blanks, amon
   }
 });
 
-it('patches and options are written down without managed fields, and work', () => {
+it('logs patches and DeleteOptions without managedFields, and the requests succeed', () => {
   const others = events.filter(({ verb }) => verb !== 'create');
   expect(others.map(({ responseStatus }) => responseStatus.code)).toEqual([
     200, 200, 200, 200, 200,

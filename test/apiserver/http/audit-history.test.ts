@@ -1,4 +1,4 @@
-// What a viewer needs to tell an object's history from the audit log: who took it away, which of many went, and in which order.
+// Checks that the audit log has the events needed to reconstruct the history of an object.
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,11 +36,12 @@ beforeAll(async () => {
     text = await readFile(auditLogPath, 'utf8');
   await cluster.stop();
   const lines = (await readFile(auditLogPath, 'utf8')).trimEnd().split('\n');
-  events = lines.map((line) => JSON.parse(line) as Event); // as: one event a line
+  // Safe because each line is one audit event.
+  events = lines.map((line) => JSON.parse(line) as Event);
   await rm(folder, { recursive: true });
 });
 
-it('a deletion of many says which have gone', () => {
+it('a deletecollection event lists the deleted objects', () => {
   const event = events.find(({ verb }) => verb === 'deletecollection');
   expect(event).not.toHaveProperty('responseObject.items.0.kind');
   expect(event).toMatchObject({
@@ -49,7 +50,7 @@ it('a deletion of many says which have gone', () => {
   });
 });
 
-it('what controllers write is there under their names, and not what they read', () => {
+it('controller writes are logged under the controller user, and reads are not logged', () => {
   expect(events.find(({ verb }) => verb === 'delete')).toMatchObject({
     user: { username: 'system:serviceaccount:kube-system:generic-garbage-collector' },
     objectRef: { resource: 'pods', namespace: 'default', name: 'owned' },
@@ -58,14 +59,14 @@ it('what controllers write is there under their names, and not what they read', 
   expect(events.filter(({ verb }) => ['get', 'list', 'watch'].includes(verb))).toEqual([]);
 });
 
-it('a refusal in this process is there with its code', () => {
+it('a rejected in-process request is logged with its status code', () => {
   expect(events.findLast(({ requestURI }) => requestURI === pods)).toMatchObject({
     objectRef: { name: 'bound' },
     responseStatus: { code: 409, reason: 'AlreadyExists' },
   });
 });
 
-it('a binding has the name of its Pod', () => {
+it('a Binding is logged with the name of its Pod', () => {
   const binding = events.find(({ requestURI }) => requestURI.endsWith('/bindings'));
   expect(binding).toMatchObject({ objectRef: { resource: 'bindings', name: 'bound' } });
 });

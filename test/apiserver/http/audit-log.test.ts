@@ -1,4 +1,4 @@
-// An audit log whose disk cannot keep up.
+// Tests the audit log writer, including backpressure from a slow disk.
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { Writable } from 'node:stream';
@@ -15,7 +15,7 @@ interface Event {
   readonly annotations?: object;
 }
 
-it('long objects are left out before anything else is, and short ones stay', async () => {
+it('truncates large objects under backpressure instead of dropping events', async () => {
   const lines: string[] = [];
   let goOn = (): void => undefined;
   const sink = new Writable({
@@ -41,14 +41,15 @@ it('long objects are left out before anything else is, and short ones stay', asy
   goOn();
   await log.close();
   expect(log.dropped).toBe(0);
-  const events = lines.map((line) => JSON.parse(line) as Event); // as: one event a line
+  // Safe because each line is one audit event.
+  const events = lines.map((line) => JSON.parse(line) as Event);
   expect(events).toHaveLength(31);
   expect(events.at(-2)).not.toHaveProperty('responseObject');
   expect(events.at(-2)?.annotations).toEqual({ 'audit.k8s.io/truncated': 'true' });
   expect(events.at(-1)?.responseObject).toEqual({ data: 'short' });
 });
 
-it('lines of one millisecond have times in their order', () => {
+it('gives events within one millisecond increasing timestamps', () => {
   const log = new AuditLog(new Writable(), auditPolicyOf(defaultPolicy));
   expect([5, 5, 5, 6].map((ms) => log.stamp(ms).slice(-8))).toEqual([
     '.005000Z',

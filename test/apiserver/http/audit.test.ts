@@ -1,4 +1,4 @@
-// The audit log: what is written down of whom, as a policy says it.
+// Tests the content of audit events and the evaluation of audit policies.
 import { readFile, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-/** What is written while `work` goes on. */
+/** Starts a server, runs `work` against it and returns the audit events. */
 async function written(
   flags: readonly string[],
   work: (other: TestServer) => Promise<unknown>,
@@ -27,14 +27,15 @@ async function written(
   await work(other);
   await other.stop();
   const lines = (await readFile(path, 'utf8')).trimEnd().split('\n');
-  return lines.map((line) => JSON.parse(line) as Event); // as: one event a line
+  // Safe because each line is one audit event.
+  return lines.map((line) => JSON.parse(line) as Event);
 }
 
 const post = (other: TestServer, path: string, body: string) =>
   other.ask(path, { method: 'POST', body });
 
 describe('without a policy', () => {
-  it('who looks into the past of an object has read it; who is refused at once is there, too', async () => {
+  it('logs a history request as a get, and logs requests that are rejected early', async () => {
     const [past, odd] = [`/inspect/v1/changes?of=${configmaps}/a`, `${configmaps}?timeout=x`];
     const events = await written([], (other) => Promise.all([other.ask(past), other.ask(odd)]));
     const last = (uri: string) => events.findLast(({ requestURI }) => requestURI === uri);
@@ -43,7 +44,7 @@ describe('without a policy', () => {
     expect(last(odd)).toMatchObject({ verb: 'list', responseStatus: { code: 400 } });
   });
 
-  it('all is written but the contents of Secrets and ConfigMaps', async () => {
+  it('logs bodies except those of Secrets and ConfigMaps', async () => {
     const pods = '/api/v1/namespaces/default/pods';
     const spec = '{\n "containers": [{"name": "c", "image": "i"}]\n}';
     const events = await written([], async (other) => {
@@ -85,25 +86,27 @@ describe('without a policy', () => {
   });
 });
 
-it('a token that is given out can be found again where it is used', async () => {
+it('logs the same credential ID when a token is issued and when it is used', async () => {
   const path = '/api/v1/namespaces/default/serviceaccounts/default/token';
   let token = '';
   const events = await written([], async (other) => {
     const { text } = await other.post(path, {});
-    ({ token } = (JSON.parse(text) as { status: { token: string } }).status); // as: a TokenRequest
+    // Safe because the response is a TokenRequest.
+    ({ token } = (JSON.parse(text) as { status: { token: string } }).status);
     await other.ask('/api', { asAdmin: false, headers: { Authorization: `Bearer ${token}` } });
   });
   const [given, used] = [path, '/api'].map((uri) =>
     events.find(({ requestURI }) => requestURI === uri),
   );
   const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
-  const id = `JTI=${(JSON.parse(claims) as { jti: string }).jti}`; // as: every token has one
+  // Safe because every token has a jti claim.
+  const id = `JTI=${(JSON.parse(claims) as { jti: string }).jti}`;
   const key = 'authentication.kubernetes.io/';
   expect(given).toMatchObject({ annotations: { [`${key}issued-credential-id`]: id } });
   expect(used).toMatchObject({ user: { extra: { [`${key}credential-id`]: [id] } } });
 });
 
-it('a Pod that is refused is noted as what the namespace wants to hear of, too', async () => {
+it('annotates a rejected Pod with its Pod Security audit violations', async () => {
   const key = 'pod-security.kubernetes.io/';
   const pods = '/api/v1/namespaces/team/pods';
   const events = await written([], async (other) => {
@@ -125,7 +128,7 @@ it.each([
   ['merge-patch', '{"data": {"pin": "not base64"}}'],
   ['strategic-merge-patch', '{"data": {"pin": "not base64"}}'],
   ['strategic-merge-patch', '{"data": {"pin": "not base64"}, "metadata": {"labels": "none"}}'],
-])('a %s that is no good to a Secret does not tell what it holds: %s', async (type, body) => {
+])('redacts Secret data from the error for an invalid %s: %s', async (type, body) => {
   const secrets = '/api/v1/namespaces/default/secrets';
   const headers = { 'Content-Type': `application/${type}+json` };
   const events = await written([], async (other) => {
@@ -137,7 +140,7 @@ it.each([
   expect(JSON.stringify(events)).not.toMatch(/aGlkZGVu|not base64/);
 });
 
-it('who applies a Secret with a number for a password does not read it in the log', async () => {
+it('does not log a numeric Secret value from a failed apply', async () => {
   const path = '/api/v1/namespaces/default/secrets/a?fieldManager=me';
   const headers = { 'Content-Type': 'application/apply-patch+yaml' };
   const body = '{apiVersion: v1, kind: Secret, metadata: {name: a}, stringData: {pin: 271828}}';
@@ -153,7 +156,7 @@ it('who applies a Secret with a number for a password does not read it in the lo
   expect(JSON.stringify(events)).not.toContain('271828');
 });
 
-it('somebody who is not let in is written down', async () => {
+it('logs a request that fails authentication', async () => {
   const headers = { Authorization: 'Bearer guessed' };
   const events = await written([], (other) => other.ask(configmaps, { asAdmin: false, headers }));
   const ofRequest = events.filter(({ requestURI }) => requestURI === configmaps);
@@ -169,14 +172,14 @@ it.each([
   [{ 'X-Forwarded-For': '192.0.2.7, nowhere, 2001:db8::1' }, ['192.0.2.7', '2001:db8::1']],
   [{ 'X-Forwarded-For': '192.0.2.7', 'X-Real-Ip': '192.0.2.8' }, ['192.0.2.7', '192.0.2.8']],
   [{ 'X-Real-Ip': '::ffff:192.0.2.8' }, ['192.0.2.8']],
-])('whom a proxy speaks for is written down before the proxy: %j', async (headers, told) => {
+])('lists forwarded addresses before the peer address in sourceIPs: %j', async (headers, told) => {
   const events = await written([], (other) => other.ask('/api', { headers }));
   expect(events.find(({ requestURI }) => requestURI === '/api')).toMatchObject({
     sourceIPs: [...told, '127.0.0.1'],
   });
 });
 
-it('long headers are not written down whole', async () => {
+it('truncates long headers', async () => {
   const headers = {
     'User-Agent': 'a'.repeat(1_025),
     'X-Forwarded-For': `${'192.0.2.7,'.repeat(5_000)}192.0.2.8`,
@@ -184,13 +187,13 @@ it('long headers are not written down whole', async () => {
   const events = await written([], (other) => other.ask('/api', { headers }));
   const event = events.find(({ requestURI }) => requestURI === '/api');
   expect(event?.['userAgent']).toBe(`${'a'.repeat(1_024)}...TRUNCATED`);
-  const ips = event?.['sourceIPs'] as string[]; // as: every event has them
+  const ips = event?.['sourceIPs'] as string[]; // Safe because every event has sourceIPs.
   expect(ips.length).toBeLessThan(500);
   expect(new Set(ips.slice(0, -2))).toEqual(new Set(['192.0.2.7']));
   expect(ips.slice(-2)).toEqual(['192.0.2.8', '127.0.0.1']);
 });
 
-it('a long path is written down whole only of who may ask for it', async () => {
+it('truncates a long path unless the request is authorized', async () => {
   const path = `/api/v1/namespaces/${'%01'.repeat(5_000)}/pods`;
   const events = await written([], async (other) => {
     await other.ask(path);
@@ -204,7 +207,7 @@ it('a long path is written down whole only of who may ask for it', async () => {
   for (const event of refused) expect(JSON.stringify(event).length).toBeLessThan(30_000);
 });
 
-it('who acts as somebody else is written down', async () => {
+it('logs the impersonated user', async () => {
   const events = await written([], async (other) => {
     await other.ask('/api', { headers: { 'Impersonate-User': 'anna' } });
   });
@@ -214,7 +217,7 @@ it('who acts as somebody else is written down', async () => {
   });
 });
 
-it('what became of a write is written down, although its client left', async () => {
+it('logs the outcome of a write whose client disconnected', async () => {
   const hook = await startWebhook(() => undefined);
   const events = await written([], async (other) => {
     await other.post('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
@@ -250,14 +253,14 @@ it('what became of a write is written down, although its client left', async () 
   });
 });
 
-it('which version was changed, and why a watch was refused, is written down', async () => {
+it('logs the resourceVersion of an update and the status of a forbidden watch', async () => {
   const events = await written([], async (other) => {
     await post(other, configmaps, '{"metadata": {"name": "a"}}');
     const body = '{"metadata": {"name": "a", "resourceVersion": "1"}}';
     await other.ask(`${configmaps}/a`, { method: 'PUT', body });
     const headers = { 'Impersonate-User': 'anna' };
     await other.ask('/api/v1/pods?watch=true', { headers });
-    // Who may not act as anna: she is no node that would have been made.
+    // When impersonation is denied, the name of the user must not end up in objectRef.
     await other.ask('/api/v1/nodes', { method: 'POST', body: '{}', headers, asAdmin: false });
   });
   const of = (verb: string) => events.filter((event) => event['verb'] === verb);
@@ -278,7 +281,7 @@ describe('a policy', () => {
   const policy = (rules: string): string =>
     `apiVersion: audit.k8s.io/v1\nkind: Policy\nomitStages: [RequestReceived]\nrules:\n${rules}`;
 
-  it('says by its first rule that fits what is written', async () => {
+  it('uses the first matching rule', async () => {
     const file = join(server.folder, 'policy.yaml');
     await writeFile(file, policy('- {level: None, verbs: [get]}\n- {level: Metadata}\n'));
     const events = await written([`--audit-policy-file=${file}`], async (other) => {
@@ -289,7 +292,7 @@ describe('a policy', () => {
     expect(seen).toEqual([expect.objectContaining({ level: 'Metadata', verb: 'create' })]);
   });
 
-  it('for one object counts for who lists or watches only that', async () => {
+  it('with resourceNames matches a list that selects that name', async () => {
     const file = join(server.folder, 'named.yaml');
     const resources = '[{group: "", resources: [configmaps], resourceNames: [a]}]';
     await writeFile(file, policy(`- {level: Metadata, resources: ${resources}}\n`));
@@ -337,7 +340,7 @@ describe('a policy', () => {
     expect(level).toBe(fits ? 'Request' : 'None');
   });
 
-  it('tells of fields that there are not, and counts without them', () => {
+  it('reports and ignores unknown fields', () => {
     const told: string[] = [];
     const judge = parseAuditPolicy(policy('- {level: Request, user: [bob]}'), (mistakes) => {
       told.push(...mistakes);
@@ -355,11 +358,11 @@ describe('a policy', () => {
     ['nonResourceURLs: ["/a*b"]', "wildcards '*' must be the final character of the rule"],
     ['omitStages: [All]', 'rules[0].omitStages[0]: Invalid value: "All": allowed stages are Req'],
     ['verbs: get', 'cannot unmarshal string into field rules[0].verbs of type list'],
-  ])('with %s is refused: it would leave no trace, or too many', (rule, why) => {
+  ])('with %s is rejected', (rule, why) => {
     expect(() => parseAuditPolicy(policy(`- {level: None, ${rule}}`))).toThrow(why);
   });
 
-  it('that is none ends the start in one line', async () => {
+  it('that is invalid fails startup', async () => {
     const file = join(server.folder, 'wrong.yaml');
     await writeFile(file, policy('- {level: All}'));
     for (const log of [['--audit-log-path=-'], []])

@@ -17,7 +17,7 @@ const bytes = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value))
 const textOf = (chunks: Iterable<Uint8Array>): string => Buffer.concat([...chunks]).toString();
 
 describe('indented JSON', () => {
-  it('is what JSON.stringify prints with two blanks, for any document', () => {
+  it('matches JSON.stringify with two spaces for any document', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(indentText(JSON.stringify(value))).toBe(JSON.stringify(value, undefined, 2));
@@ -25,13 +25,13 @@ describe('indented JSON', () => {
     );
   });
 
-  it('leaves numbers as they were written', () => {
+  it('preserves number literals', () => {
     expect(indentText('{"a":9223372036854775807}')).toBe('{\n  "a": 9223372036854775807\n}');
   });
 });
 
 describe('YAML', () => {
-  it('reads back as the same document, whatever it holds', () => {
+  it('round-trips any document', () => {
     const value = fc.jsonValue({ depthSize: 'small' }).filter((json) => !Object.is(json, -0));
     fc.assert(
       fc.property(value, (json) => {
@@ -40,7 +40,7 @@ describe('YAML', () => {
     );
   });
 
-  it('looks as kubectl prints it', () => {
+  it('matches the output of kubectl', () => {
     expect(
       stringifyYaml({
         kind: 'Pod',
@@ -54,7 +54,7 @@ describe('YAML', () => {
 });
 
 describe('PartialObjectMetadata', () => {
-  it('is the metadata of any object, cut out of its bytes', () => {
+  it('extracts the metadata from the bytes of any object', () => {
     const object = fc.record({
       apiVersion: fc.string(),
       spec: fc.jsonValue(),
@@ -76,7 +76,7 @@ describe('PartialObjectMetadata', () => {
 describe('a list', () => {
   const pods = { kind: 'PodList', apiVersion: 'v1', itemStart: 0 };
 
-  it('is head, items and tail, of exactly the length it announces', () => {
+  it('has exactly the announced length', () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 200_000 }), { maxLength: 6 });
     fc.assert(
       fc.property(sizes, (lengths) => {
@@ -98,7 +98,7 @@ describe('a list', () => {
     );
   });
 
-  it('leaves out what its items say of their kind, when they are built in', () => {
+  it('omits kind and apiVersion from built-in items', () => {
     const object = { kind: 'Pod', apiVersion: 'v1', metadata: { name: 'a' } };
     const page = { revision: 7, entries: [object, object].map((it) => ({ bytes: bytes(it) })) };
     const pod = builtInResources(kinds).find(({ plural }) => plural === 'pods');
@@ -112,7 +112,7 @@ describe('a list', () => {
     expect(itemsOf({ ...pod, isCustom: true })).toHaveProperty('items', [object, object]);
   });
 
-  it('says how to go on', () => {
+  it('includes the continue token and the remaining item count', () => {
     const page = { revision: 7, entries: [], continueToken: 'abc', remainingItemCount: 3 };
     expect(JSON.parse(textOf(listBody(pods, page).chunks))).toMatchObject({
       metadata: { resourceVersion: '7', continue: 'abc', remainingItemCount: 3 },
@@ -125,7 +125,7 @@ describe('a watch frame', () => {
     expect(textOf([frameOf('ADDED', bytes({ a: 1 }))])).toBe('{"type":"ADDED","object":{"a":1}}\n');
   });
 
-  it('is encoded once a form, and errors pass as they are', () => {
+  it('is encoded once per format, and ERROR events bypass the encoder', () => {
     let encoded = 0;
     const encode = (object: Uint8Array): Uint8Array => {
       encoded++;
@@ -147,7 +147,7 @@ describe('a warning header', () => {
     expect(Buffer.from(warningHeader('é', []) ?? '', 'latin1').toString()).toBe('299 - "é"');
   });
 
-  it('is not sent twice, and not without end', () => {
+  it('is deduplicated and limited in total size', () => {
     expect(warningHeader('x', ['299 - "x"'])).toBeUndefined();
     const sent: string[] = [];
     for (let i = 0; i < 100; i++) {

@@ -1,4 +1,4 @@
-// Many requests on one connection, with and without bodies, and answers made while they are read.
+// Tests persistent HTTP/1.1 connections and streamed responses.
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
@@ -27,7 +27,7 @@ const statuses = (answer: string): string[] =>
   [...answer.matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, code = '']) => code);
 
 describe('a connection', () => {
-  it('carries requests with and without bodies one after another, sent before the answers came', async () => {
+  it('serves pipelined requests with and without bodies in order', async () => {
     const head = (line: string, ...headers: string[]): string =>
       [`${line} HTTP/1.1`, 'Host: a', ...headers, '', ''].join('\r\n');
     const answer = await exchange(
@@ -44,7 +44,7 @@ describe('a connection', () => {
     expect(statuses(answer)).toEqual(['200', '200', '200', '403', '200', '403', '200']);
   });
 
-  it('is asked by the system whether its client is there', async () => {
+  it('has TCP keepalive enabled', async () => {
     const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
     await once(socket, 'secureConnect');
     socket.write('GET /version HTTP/1.1\r\nHost: a\r\n\r\n');
@@ -53,7 +53,7 @@ describe('a connection', () => {
     socket.destroy();
   });
 
-  it('serves on after a client has gone in the middle of an answer', async () => {
+  it('that closes in the middle of a response does not affect the server', async () => {
     const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
     await once(socket, 'secureConnect');
     socket.write('GET /openapi/v2 HTTP/1.1\r\nHost: a\r\n\r\n');
@@ -67,7 +67,7 @@ describe('a long table', () => {
   const rows = 150;
   const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
   const namesOf = (text: string): string[] =>
-    // as: the shape of a Table
+    // Safe because the response is a Table.
     (JSON.parse(text) as { rows: { cells: string[] }[] }).rows.map(({ cells }) => cells[0] ?? '');
   const expected = Array.from({ length: rows }, (_, i) => `row-${String(i).padStart(3, '0')}`);
 
@@ -77,14 +77,14 @@ describe('a long table', () => {
     );
   });
 
-  it('has every row, without a length told before', async () => {
+  it('is streamed with all rows and no Content-Length', async () => {
     const path = `${configmaps}?includeObject=Object&fieldSelector=metadata.name!=kube-root-ca.crt`;
     const { headers, text } = await server.ask(path, { headers: { accept } });
     expect(namesOf(text)).toEqual(expected);
     expect(headers['content-length']).toBeUndefined();
   });
 
-  it('is compressed when asked', async () => {
+  it('is compressed on request', async () => {
     const path = `${configmaps}?fieldSelector=metadata.name!=kube-root-ca.crt`;
     const { headers, body } = await server.ask(path, {
       headers: { accept, 'accept-encoding': 'gzip' },
@@ -93,7 +93,7 @@ describe('a long table', () => {
     expect(namesOf(gunzipSync(body).toString())).toEqual(expected);
   });
 
-  it('that is short tells its length', async () => {
+  it('has a Content-Length when limited to a short page', async () => {
     const { headers, text } = await server.ask(`${configmaps}?limit=10`, { headers: { accept } });
     expect(namesOf(text)).toHaveLength(10);
     expect(Number(headers['content-length'])).toBe(Buffer.byteLength(text));

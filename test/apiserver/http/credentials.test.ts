@@ -1,4 +1,4 @@
-// Who is let in, over HTTPS.
+// Tests authentication over HTTPS.
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
@@ -18,7 +18,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 describe('credentials', () => {
-  it('behind a second space are none, and who sends them is told', async () => {
+  it('after an extra space are ignored with a warning', async () => {
     const headers = { Authorization: 'Bearer  secret' };
     const answer = await server.ask('/version', { asAdmin: false, headers });
     expect([answer.code, answer.headers['warning']]).toEqual([
@@ -41,7 +41,7 @@ describe('credentials', () => {
         reason: 'Forbidden',
       });
     }
-    // What nobody may do is marked otherwise.
+    // A 403 that does not come from the authorizer has no nosniff header.
     const never = await server.ask('/api/v1/namespaces/default', { method: 'DELETE' });
     expect([never.code, never.headers['x-content-type-options']]).toEqual([403, undefined]);
     const closed = await TestServer.start(['--anonymous-auth=false']);
@@ -57,7 +57,7 @@ describe('credentials', () => {
     await closed.stop();
   });
 
-  it('of a browser are not for pages of others to write with', async () => {
+  it('from a browser cannot be used for cross-site writes', async () => {
     const codeFor = async (site: string, name: string): Promise<number> => {
       const body = JSON.stringify({ metadata: { name } });
       const headers = { 'Sec-Fetch-Site': site };
@@ -70,13 +70,13 @@ describe('credentials', () => {
     expect((await server.ask(configmaps, { headers })).code).toBe(200);
   });
 
-  it('that are wrong are refused even where none are needed', async () => {
+  it('that are invalid get 401 even on public paths', async () => {
     const headers = { Authorization: 'Bearer nobody' };
     expect((await server.ask('/healthz', { asAdmin: false, headers })).code).toBe(401);
   });
 
   it.each(['Basic YTpi', 'Bearer', 'Bearer  nobody', 'Token x'])(
-    'are none when they hold no bearer token: %s',
+    'without a bearer token are ignored: %s',
     async (Authorization) => {
       const headers = { Authorization };
       expect((await server.ask('/healthz', { asAdmin: false, headers })).code).toBe(200);
@@ -85,8 +85,8 @@ describe('credentials', () => {
     },
   );
 
-  it('are shown with each connection: what is resumed does not tell where they come from', async () => {
-    // An agent that keeps no connections resumes the sessions of former ones, where there are any.
+  it('are verified on each connection, because TLS sessions are not resumed', async () => {
+    // Without keep-alive, the agent resumes earlier TLS sessions if the server allows it.
     const agent = new Agent({ ...server.admin.options, keepAlive: false });
     for (let i = 0; i < 3; i++) {
       const sent = request({ ...server.options('/api'), agent });
@@ -98,7 +98,7 @@ describe('credentials', () => {
     }
   });
 
-  it('end with their certificate, though the connection goes on', async () => {
+  it('expire with the client certificate, even on an open connection', async () => {
     const nowMs = systemTimeMs();
     const authority = createAuthority('users', {
       notBeforeMs: nowMs - 60_000,
@@ -127,7 +127,7 @@ describe('credentials', () => {
     await other.stop();
   });
 
-  it('can be those of another, for who may impersonate', async () => {
+  it('allow a permitted user to impersonate another', async () => {
     const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
     const answer = await server.ask('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
       method: 'POST',
@@ -151,7 +151,7 @@ describe('credentials', () => {
     });
   });
 
-  it('of a group without a user are a mistake', async () => {
+  it('that impersonate a group without a user get 400', async () => {
     const answer = await server.ask('/api', { headers: { 'Impersonate-Group': 'dev' } });
     expect(answer.code).toBe(400);
     expect(answer.text).toContain('without impersonating a user');
@@ -159,7 +159,7 @@ describe('credentials', () => {
 });
 
 describe('files named by flags', () => {
-  it('let token users in, and the audit log says who came', async () => {
+  it('enable token authentication and audit logging', async () => {
     const folder = server.folder;
     const [tokens, log] = [join(folder, 'tokens.csv'), join(folder, 'audit.log')];
     await writeFile(tokens, 'secret,anna,7,"dev,system:masters"\n');
@@ -192,7 +192,7 @@ describe('files named by flags', () => {
     );
   });
 
-  it('that cannot be read are named in one line', async () => {
+  it('fail startup with a one-line error if they cannot be read', async () => {
     await expect(TestServer.start(['--token-auth-file=/nonexistent'])).rejects.toThrow(
       /^--token-auth-file: .*ENOENT/,
     );

@@ -1,4 +1,4 @@
-// /debug/trace on a real server: its file is read as strictly as the Trace Event Format is written.
+// Tests /debug/trace on a real server, validating its output against the Trace Event Format.
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
@@ -32,7 +32,7 @@ interface Event {
   readonly args?: Readonly<Record<string, unknown>>;
 }
 
-/** Members that an event of each phase must have, with their types, and those that it may have. */
+/** The required fields (with their types) and the optional fields of each event phase. */
 const forms: Readonly<Record<string, { must: Record<string, string>; may: readonly string[] }>> = {
   X: { must: { ts: 'number', dur: 'number' }, may: ['args'] },
   b: { must: { ts: 'number', id: 'string', cat: 'string' }, may: ['args'] },
@@ -42,9 +42,12 @@ const forms: Readonly<Record<string, { must: Record<string, string>; may: readon
 };
 const common = { name: 'string', ph: 'string', pid: 'number', tid: 'number' };
 
-/** Throws for whatever the format does not allow: members, types, times, slices that overlap, pairs without an end. */
+/**
+ * Parses a trace. Throws on invalid fields or timestamps, overlapping slices and unmatched pairs.
+ */
 function strictlyParsed(text: string): readonly Event[] {
-  const file = JSON.parse(text) as { traceEvents: Event[] }; // as: looked at below
+  // Safe because the shape is checked below.
+  const file = JSON.parse(text) as { traceEvents: Event[] };
   expect(Object.keys(file)).toEqual(['displayTimeUnit', 'traceEvents']);
   const open = new Map<string, Event>();
   const rows = new Map<string, Event[]>();
@@ -83,8 +86,8 @@ const begin = (seconds: number): Promise<IncomingMessage> =>
   });
 
 describe('/debug/trace', () => {
-  it('tells the way of each request of its time, each step of it and each disk', async () => {
-    // The first of all takes its time.
+  it('records each request, its stages and the disk activity', async () => {
+    // Warm up, because the first request is slow.
     await server.post(configmaps, configmap('before'));
     const answer = await begin(2);
     const ended = once(answer, 'end');
@@ -125,18 +128,18 @@ describe('/debug/trace', () => {
     expect(events.map(({ name }) => name)).toContain('disk of default');
   });
 
-  it('is for administrators', async () => {
+  it('is restricted to administrators', async () => {
     const headers = { Authorization: 'Bearer token-of-ada' };
     const { code, json } = await server.ask('/debug/trace', { asAdmin: false, headers });
     expect(code).toBe(403);
     expect(json['message']).toMatch(/^forbidden: User "ada" cannot get path "\/debug\/trace"/);
   });
 
-  it.each(['0', '301', '-1', 'long', '1.5'])('refuses %s seconds', async (seconds) => {
+  it.each(['0', '301', '-1', 'long', '1.5'])('rejects seconds=%s', async (seconds) => {
     expect(await server.ask(`/debug/trace?seconds=${seconds}`)).toMatchObject({ code: 400 });
   });
 
-  it('costs nothing any more once its client has left', async () => {
+  it('stops tracing when the client disconnects', async () => {
     const answer = await begin(60);
     expect(server.server.trace.mark).toBeDefined();
     answer.destroy();

@@ -1,4 +1,4 @@
-// Requests for a custom resource whose definition goes while they are on their way.
+// Tests requests for a custom resource whose CRD is deleted while the body is being uploaded.
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
@@ -42,23 +42,30 @@ it.each([
   ['PATCH', `${desks}/a`, 'application/merge-patch+json'],
   ['PATCH', `${desks}/a?fieldManager=me`, 'application/apply-patch+yaml'],
   ['DELETE', `${desks}/a`, 'application/json'],
-])('%s %s (%s) answers 404 when its body comes too late', async (method, path, type) => {
-  await server.post(definitions, definition);
-  while ((await server.ask(desks)).code !== 200);
-  await server.post(desks, { apiVersion: 'example.com/v1', kind: 'Desk', metadata: { name: 'a' } });
-  const body = JSON.stringify({
-    apiVersion: 'example.com/v1',
-    kind: 'Desk',
-    metadata: { name: method === 'POST' ? 'b' : 'a' },
-  });
-  const headers = { 'Content-Type': type, 'Content-Length': String(body.length) };
-  const sent = request(server.options(path, { method, headers }));
-  sent.write(body.slice(0, 10));
-  await server.ask(`${definitions}/desks.example.com`, { method: 'DELETE' });
-  while ((await server.ask(desks)).code !== 404);
-  sent.end(body.slice(10));
-  const [response] = (await once(sent, 'response')) as [IncomingMessage];
-  const text = Buffer.concat(await response.toArray()).toString();
-  expect(text).toContain('the server could not find the requested resource');
-  expect(response.statusCode).toBe(404);
-});
+])(
+  '%s %s (%s) returns 404 if the CRD is deleted before the body arrives',
+  async (method, path, type) => {
+    await server.post(definitions, definition);
+    while ((await server.ask(desks)).code !== 200);
+    await server.post(desks, {
+      apiVersion: 'example.com/v1',
+      kind: 'Desk',
+      metadata: { name: 'a' },
+    });
+    const body = JSON.stringify({
+      apiVersion: 'example.com/v1',
+      kind: 'Desk',
+      metadata: { name: method === 'POST' ? 'b' : 'a' },
+    });
+    const headers = { 'Content-Type': type, 'Content-Length': String(body.length) };
+    const sent = request(server.options(path, { method, headers }));
+    sent.write(body.slice(0, 10));
+    await server.ask(`${definitions}/desks.example.com`, { method: 'DELETE' });
+    while ((await server.ask(desks)).code !== 404);
+    sent.end(body.slice(10));
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    const text = Buffer.concat(await response.toArray()).toString();
+    expect(text).toContain('the server could not find the requested resource');
+    expect(response.statusCode).toBe(404);
+  },
+);

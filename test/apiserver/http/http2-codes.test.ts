@@ -1,10 +1,10 @@
-// Codes that HTTP/2 has no place for.
+// Tests status codes that are outside the range that HTTP/2 allows.
 import { expect, it } from '@jest/globals';
 import { Http2Client } from '../../support/http2-client.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
 import { startWebhook } from '../../support/webhook-server.js';
 
-it('a refusal of a webhook arrives over HTTP/2, whatever its code', async () => {
+it('a webhook denial with code 700 is sent as 599 over HTTP/2', async () => {
   const hook = await startWebhook(() => ({ allowed: false, status: { code: 700, message: 'no' } }));
   const server = await TestServer.start(['--disable-http2-serving=false']);
   const rule = {

@@ -1,4 +1,4 @@
-// An idle connection of HTTP/2 is told goodbye; one with an open stream stays.
+// An idle HTTP/2 connection receives GOAWAY. A connection with an open stream stays open.
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
@@ -24,7 +24,7 @@ const config = {
 let clock: SteppedClock;
 let listener: Listener;
 let client: ClientHttp2Session;
-/** Answers what was asked last. */
+/** Sends the response to the latest request. */
 let answer: () => void;
 let onAsked: () => void = () => undefined;
 
@@ -52,14 +52,14 @@ afterEach(async () => {
   await closed;
 });
 
-it('ends after 90 seconds without a request', async () => {
+it('sends GOAWAY after 90 seconds without a request', async () => {
   const goodbye = once(client, 'goaway');
   clock.advance(89_000);
   clock.advance(1_000);
   expect((await goodbye)[0]).toBe(0);
 });
 
-it('stays while something is asked, and counts anew from its end', async () => {
+it('stays open during a request and restarts the idle timer afterwards', async () => {
   let isOver = false;
   client.once('goaway', () => (isOver = true));
   const stream = client.request();
@@ -78,14 +78,14 @@ it('stays while something is asked, and counts anew from its end', async () => {
   expect(isOver).toBe(false);
 });
 
-it('ends while something is asked when its client does not answer for five minutes', async () => {
+it('closes a connection with an open stream if the client is unresponsive for five minutes', async () => {
   const socket = connectTls({
     ...{ host: '127.0.0.1', port: listener.port, rejectUnauthorized: false },
     ALPNProtocols: ['h2'],
   });
   await once(socket, 'secureConnect');
   const settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
-  // GET https://a/ by the static table of RFC 7541.
+  // GET https://a/, encoded with the static table of RFC 7541.
   const request = [0, 0, 6, 1, 5, 0, 0, 0, 1, 0x82, 0x84, 0x87, 0x01, 1, 0x61];
   const isAsked = new Promise<void>((resolve) => (onAsked = resolve));
   socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
@@ -97,7 +97,7 @@ it('ends while something is asked when its client does not answer for five minut
   await isClosed;
 });
 
-it('ends when its client sends pings without end, however they come', async () => {
+it('closes a connection that floods PING frames', async () => {
   const gone = once(client, 'close');
   client.on('error', () => undefined);
   let answered = 0;

@@ -1,5 +1,5 @@
-// Who may act as an administrator for one action gets nothing beside it: what the administrator may give away, approve or look at
-// takes a right of the sender's, too.
+// Constrained impersonation of an administrator must not escalate privileges: secondary checks
+// (bind, escalate, approve, read) also require permission for the impersonating user.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { certificateRequest } from '../../support/certificate-request.js';
 import { TestServer, type Answer } from '../../support/running-server.js';
@@ -45,7 +45,7 @@ type Headers = Record<string, string>;
 const boss = { 'Impersonate-User': 'boss' };
 const master = { 'Impersonate-User': 'eve', 'Impersonate-Group': 'system:masters' };
 
-/** As a service account with these rules. */
+/** Creates a ServiceAccount with these rules and returns a client for it. */
 async function sender(name: string, ...rules: Rule[]) {
   const accounts = '/api/v1/namespaces/default/serviceaccounts';
   const subject = { kind: 'ServiceAccount', namespace: 'default', name };
@@ -53,7 +53,8 @@ async function sender(name: string, ...rules: Rule[]) {
   expect((await server.post(roles, { metadata: { name }, rules })).code).toBe(201);
   await bind(name, name, subject);
   const { json } = await server.post(`${accounts}/${name}/token`, {});
-  const { token } = json['status'] as { token: string }; // as: a TokenRequest's
+  // Safe because the response is a TokenRequest.
+  const { token } = json['status'] as { token: string };
   const send = (path: string, headers: Headers, body?: object, method = 'POST'): Promise<Answer> =>
     server.ask(path, {
       ...{ method: body === undefined ? 'GET' : method, asAdmin: false },
@@ -67,7 +68,7 @@ async function sender(name: string, ...rules: Rule[]) {
   return { send, subject };
 }
 
-it('who makes roles and bindings as an administrator gives away what he has himself', async () => {
+it('roles and bindings can grant only permissions that the impersonator holds', async () => {
   const { send, subject } = await sender(
     'giver',
     ...[toBe('users'), on('', 'pods', 'list')],
@@ -83,7 +84,7 @@ it('who makes roles and bindings as an administrator gives away what he has hims
   expect((await send(roles, boss, lister)).code).toBe(201);
 });
 
-it('nobody is of the group that may do everything for single actions, whatever groups he may name', async () => {
+it('system:masters cannot be impersonated, even with permission for all groups', async () => {
   const listing = on('', 'pods', 'impersonate-on:user-info:list');
   const { send } = await sender('mighty', toBe('users'), toBe('groups'), listing);
   const readers = { ...master, 'Impersonate-Group': 'readers' };
@@ -101,7 +102,7 @@ it.each([
   ['a.b%2Fc', '', 'impersonating the empty string value in extra is not allowed'],
   ['a.b%2F%43', 'x', 'impersonating a non-lowercase key in extra is not allowed: "a.b/C"'],
 ])(
-  'what is said of somebody besides (%s: %p) has a domain and a value',
+  'an impersonated extra (%s: %p) needs a domain-prefixed key and a value',
   async (key, value, why) => {
     const name = `talker-${value}`;
     const listing = on('', 'pods', 'impersonate-on:user-info:list');
@@ -114,7 +115,7 @@ it.each([
   },
 );
 
-it('who may bind roles as him may bind them, and so may who may be him altogether', async () => {
+it('binding a role is allowed with impersonate-on bind or unconstrained impersonation', async () => {
   const asHim = [toBe('users'), on(rbac, 'clusterrolebindings', making)];
   const binder = await sender(
     'binder',
@@ -128,7 +129,7 @@ it('who may bind roles as him may bind them, and so may who may be him altogethe
   }
 });
 
-it('who approves a certificate as him may not do so for every signer', async () => {
+it('approving a CSR also requires permission for the signer', async () => {
   const { send } = await sender(
     'approver',
     toBe('users'),
@@ -152,7 +153,7 @@ it('who approves a certificate as him may not do so for every signer', async () 
   ]);
 });
 
-it('who asks for a certificate as a node is not given one by itself', async () => {
+it('rejects a kubelet client CSR created while impersonating the node', async () => {
   const node = 'system:node:n1';
   const nodes = { kind: 'Group', apiGroup: rbac, name: 'system:nodes' };
   const ofNodes = [on('certificates.k8s.io', 'certificatesigningrequests', 'create')];
@@ -179,7 +180,7 @@ it('who asks for a certificate as a node is not given one by itself', async () =
   ]);
 });
 
-it('who may be given a certificate of his own as him is not given one of a node', async () => {
+it('the selfnodeclient permission does not allow requesting the certificate of a node', async () => {
   const csr = 'certificatesigningrequests';
   const { send } = await sender(
     'renewer',
@@ -195,7 +196,7 @@ it('who may be given a certificate of his own as him is not given one of a node'
   expect((await send(requests, boss, { metadata: { name: 'n2' }, spec })).code).toBe(403);
 });
 
-it('a verb that ends in a star is no right to do everything as him', async () => {
+it('a verb that ends in * is not a wildcard', async () => {
   const { send, subject } = await sender(
     'starry',
     ...[toBe('users'), on(rbac, 'clusterrolebindings', making)],
@@ -208,7 +209,7 @@ it('a verb that ends in a star is no right to do everything as him', async () =>
 
 const uidHeader = 'x-kubernetes-pf-flowschema-uid';
 
-it('who acts as one who never waits may have to wait', async () => {
+it('impersonating an APF-exempt user does not exempt the request', async () => {
   const listing = on('', 'pods', 'impersonate-on:user-info:list');
   const { send } = await sender('hurried', toBe('users'), listing);
   const schemas = '/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas';
@@ -222,18 +223,19 @@ it('who acts as one who never waits may have to wait', async () => {
   expect((await server.post(schemas, { metadata: { name: 'boss' }, spec })).code).toBe(201);
   const schemaOf = async (name: string) => {
     const path = `${schemas}/${name}`;
-    const { metadata } = (await server.ask(path)).json as { metadata: { uid: string } }; // as: one
+    // Safe because every object has a UID.
+    const { metadata } = (await server.ask(path)).json as { metadata: { uid: string } };
     return { code: 200, headers: { [uidHeader]: metadata.uid } };
   };
   const pods = '/api/v1/pods';
-  // An administrator is free of limits himself. The new schema counts a moment later.
+  // Wait for the new FlowSchema to take effect. An administrator is exempt anyway.
   const free = await schemaOf('exempt');
   const ofBoss = async () => (await server.ask(pods, { headers: boss })).headers[uidHeader];
   while ((await ofBoss()) !== free.headers[uidHeader]);
   expect(await send(pods, boss)).toMatchObject(await schemaOf('service-accounts'));
 });
 
-it('who writes a policy as him has no objects shown by it', async () => {
+it('a policy cannot use a paramKind that the impersonator cannot read', async () => {
   const { send } = await sender(
     'writer',
     toBe('users'),
@@ -255,7 +257,7 @@ it('who writes a policy as him has no objects shown by it', async () => {
   ]);
 });
 
-it('who reads paths as one who may do everything does not see the whole store', async () => {
+it('non-resource permissions do not expose /inspect/v1/keys or /debug/trace', async () => {
   const { send } = await sender('walker', toBe('users'), {
     nonResourceURLs: ['*'],
     verbs: ['impersonate-on:user-info:get'],
@@ -266,7 +268,7 @@ it('who reads paths as one who may do everything does not see the whole store', 
   expect((await server.ask('/inspect/v1/keys', { headers: master })).code).toBe(200);
 });
 
-it('acts as nobody but him, however many headers stand before', async () => {
+it('honors Impersonate-User after 1,500 other headers', async () => {
   const many = Object.fromEntries(Array.from({ length: 1_500 }, (_, at) => [`a${at}`, '']));
   const { code, json } = await server.ask('/api/v1/pods', {
     headers: { ...many, 'Impersonate-User': 'eve' },

@@ -1,5 +1,5 @@
-// Who may act as somebody else for single actions, and that he can do nothing beside them. Senders are service accounts; each test has
-// its own, with the rules that it names.
+// Tests constrained impersonation (KEP-5284). Each test uses its own ServiceAccount with the rules
+// that it lists.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -22,7 +22,7 @@ const on = (resources: string, ...verbs: string[]): Rule => ({
   ...{ apiGroups: [''], resources: resources.split(' ') },
   verbs,
 });
-/** To say something of whom one acts as. */
+/** Builds a rule that allows impersonating an identity attribute in the given mode. */
 const as = (mode: string, resource: string, ...resourceNames: string[]): Rule => ({
   ...{ apiGroups: ['authentication.k8s.io'], resources: [resource] },
   ...(resourceNames.length > 0 && { resourceNames }),
@@ -55,7 +55,7 @@ const binding = (name: string, role: string, subject: object) => ({
   subjects: [subject],
 });
 
-/** A service account with these rules, and no others. */
+/** Creates a ServiceAccount with exactly these rules and returns a client for it. */
 async function sender(
   server: TestServer,
   name: string,
@@ -73,7 +73,8 @@ async function sender(
 async function signedIn(server: TestServer, name: string, spec: object = {}): Promise<Send> {
   const path = `/api/v1/namespaces/default/serviceaccounts/${name}/token`;
   const { json } = await server.post(path, { spec });
-  const { token } = json['status'] as { token: string }; // as: a TokenRequest's
+  // Safe because the response is a TokenRequest.
+  const { token } = json['status'] as { token: string };
   return (to, headers, method = 'GET', body) =>
     server.ask(to, {
       ...{ method, asAdmin: false },
@@ -95,19 +96,19 @@ beforeAll(async () => {
   server = await start();
 });
 
-describe('who may act as a user to list Pods', () => {
+describe('a client allowed to impersonate one user for listing Pods', () => {
   let send: Send;
   beforeAll(async () => {
     const rules = [as('user-info', 'users', 'panda'), on('pods', 'impersonate-on:user-info:list')];
     send = await sender(server, 'lister', rules);
   });
 
-  it('lists them, as far as that user may', async () => {
+  it('can list Pods as that user', async () => {
     expect(await send(pods, panda)).toMatchObject({ code: 200, json: { kind: 'PodList' } });
     expect(await send(pods, {})).toMatchObject({ code: 403 });
   });
 
-  it('does nothing else', async () => {
+  it('cannot make any other request', async () => {
     const review = { spec: { resourceAttributes: { verb: 'list', resource: 'pods' } } };
     const others: readonly (readonly [string, string?, object?])[] = [
       [`${pods}?watch=1`],
@@ -137,7 +138,7 @@ describe('who may act as a user to list Pods', () => {
     }
   });
 
-  it('is nobody else', async () => {
+  it('cannot impersonate any other identity', async () => {
     const strangers: readonly Headers[] = [
       { 'Impersonate-User': 'otto' },
       { 'Impersonate-User': ['otto', 'panda'] },
@@ -155,11 +156,11 @@ describe('who may act as a user to list Pods', () => {
     ];
     for (const headers of strangers)
       expect([headers, (await send(pods, headers)).code]).toEqual([headers, 403]);
-    // The first counts, as with kube-apiserver.
+    // The first header value is used, as in kube-apiserver.
     expect((await send(pods, { 'Impersonate-User': ['panda', 'otto'] })).code).toBe(200);
   });
 
-  it('is told which right of the two he lacks, or of plain impersonation where he has neither', async () => {
+  it('gets an error that names the missing permission, or `impersonate` if both are missing', async () => {
     const who = 'User "system:serviceaccount:default:lister" cannot';
     expect(messageOf(await send(maps, panda))).toBe(
       `configmaps is forbidden: ${who} impersonate-on:user-info:list resource "configmaps" in API group "" in the namespace "default"`,
@@ -176,13 +177,13 @@ describe('who may act as a user to list Pods', () => {
   });
 });
 
-describe('a user is described', () => {
+describe('an impersonated identity', () => {
   const mayReview: Rule = {
     ...{ apiGroups: ['authentication.k8s.io'], resources: ['selfsubjectreviews'] },
     verbs: ['impersonate-on:user-info:create', 'impersonate-on:serviceaccount:create'],
   };
 
-  it('by groups, a uid and other facts, each with a right of its own', async () => {
+  it('needs a separate permission for the user, groups, UID and extras', async () => {
     const described = {
       ...{ ...panda, 'Impersonate-Uid': '7', 'Impersonate-Group': ['readers', 'dev'] },
       'Impersonate-Extra-example.com%2Fscope': 'a',
@@ -208,7 +209,7 @@ describe('a user is described', () => {
     }
   });
 
-  it('by the name of a service account alone', async () => {
+  it('of a ServiceAccount is specified by name only', async () => {
     const builder = { 'Impersonate-User': 'system:serviceaccount:default:builder' };
     const send = await sender(server, 'for-accounts', [
       ...[mayReview, as('serviceaccount', 'serviceaccounts', 'builder')],
@@ -237,20 +238,20 @@ describe('a node', () => {
   const node = (name: string) => ({ 'Impersonate-User': `system:node:${name}` });
   const own = (name: string) => `/api/v1/pods?fieldSelector=spec.nodeName%3D${name}`;
 
-  it('is acted as by who may name it', async () => {
+  it('can be impersonated with arbitrary-node permission for its name', async () => {
     const send = await sender(server, 'for-nodes', [
       as('arbitrary-node', 'nodes', 'n1'),
       on('pods', 'impersonate-on:arbitrary-node:list', 'impersonate-on:user-info:list'),
     ]);
     expect((await send(own('n1'), node('n1'))).code).toBe(200);
-    // What the node may not do.
+    // The node itself is not allowed to list all Pods.
     expect(messageOf(await send('/api/v1/pods', node('n1')))).toContain('User "system:node:n1"');
     expect((await send(own('n2'), node('n2'))).code).toBe(403);
     const more = { ...node('n1'), 'Impersonate-Group': 'system:nodes' };
     expect((await send(own('n1'), more)).code).toBe(403);
   });
 
-  it('is acted as by the Pods that run on it', async () => {
+  it('can be impersonated by its own Pods with associated-node permission', async () => {
     const rules = [
       as('associated-node', 'nodes'),
       on('pods', 'impersonate-on:associated-node:list'),
@@ -272,7 +273,7 @@ describe('a node', () => {
   });
 });
 
-it('who may change things as somebody makes none, unless he may do that, too', async () => {
+it('an apply that creates an object also needs impersonate-on create', async () => {
   const changing = ['impersonate-on:user-info:patch', 'impersonate-on:user-info:update'];
   const rules = [as('user-info', 'users', 'panda'), on('configmaps', ...changing)];
   const send = await sender(server, 'changer', rules);
@@ -287,12 +288,12 @@ it('who may change things as somebody makes none, unless he may do that, too', a
   expect((await maker(apply, panda, 'PATCH', map)).code).toBe(201);
   expect((await send(apply, panda, 'PATCH', map)).code).toBe(200);
   await server.ask(`${maps}/new`, { method: 'DELETE' });
-  // Plain impersonation is for everything.
+  // Unconstrained impersonation covers all verbs.
   const free = await sender(server, 'free', [...rules, on('users', 'impersonate')]);
   expect((await free(apply, panda, 'PATCH', map)).code).toBe(201);
 });
 
-it('who may read paths as somebody does not see objects by them', async () => {
+it('non-resource permissions do not expose object history', async () => {
   const send = await sender(server, 'browser', [
     as('user-info', 'users', 'panda'),
     { nonResourceURLs: ['/api', '/inspect/*'], verbs: ['impersonate-on:user-info:get'] },
@@ -309,7 +310,7 @@ it('who may read paths as somebody does not see objects by them', async () => {
   );
 });
 
-it('who may act as somebody gives away that, and no more', async () => {
+it('RBAC escalation prevention applies to impersonation verbs', async () => {
   const held = as('user-info', 'users', 'panda');
   const writing = { apiGroups: [rbac], resources: ['clusterroles'], verbs: ['create'] };
   const send = await sender(server, 'giver', [held, writing]);
@@ -325,7 +326,7 @@ it('who may act as somebody gives away that, and no more', async () => {
     expect(await give('more', more)).toBe(403);
 });
 
-it('who may be somebody altogether is told what he may not say of him', async () => {
+it('unconstrained impersonation reports the attribute that is not allowed', async () => {
   const send = await sender(server, 'known', [on('users', 'impersonate'), on('pods', '*')]);
   expect((await send(pods, panda)).code).toBe(200);
   expect(messageOf(await send(pods, { ...panda, 'Impersonate-Group': 'dev' }))).toBe(
@@ -333,7 +334,7 @@ it('who may be somebody altogether is told what he may not say of him', async ()
   );
 });
 
-it('a right that is taken away is gone with the next request', async () => {
+it('a revoked permission takes effect on the next request', async () => {
   const rules = [as('user-info', 'users'), on('pods', 'impersonate-on:user-info:list')];
   const send = await sender(server, 'dismissed', rules);
   expect((await send(pods, panda)).code).toBe(200);
@@ -341,7 +342,7 @@ it('a right that is taken away is gone with the next request', async () => {
   expect((await send(pods, panda)).code).toBe(403);
 });
 
-it('--feature-gates=ConstrainedImpersonation=false leaves the plain verb alone', async () => {
+it('with ConstrainedImpersonation=false, only the impersonate verb is honored', async () => {
   const other = await start('--feature-gates=ConstrainedImpersonation=false');
   const rules = [as('user-info', 'users'), on('pods', 'impersonate-on:user-info:list')];
   const send = await sender(other, 'lister', rules);
@@ -350,7 +351,7 @@ it('--feature-gates=ConstrainedImpersonation=false leaves the plain verb alone',
   expect((await plain(pods, panda)).code).toBe(200);
 });
 
-it('the audit log has the verb that let somebody act as another', async () => {
+it('the audit log records the impersonation constraint', async () => {
   const log = join(server.folder, 'audit.log');
   const other = await start(`--audit-log-path=${log}`);
   const rules = [as('user-info', 'users'), on('pods', 'impersonate-on:user-info:list')];
@@ -364,7 +365,8 @@ it('the audit log has the verb that let somebody act as another', async () => {
   running.splice(running.indexOf(other), 1);
   const events = (await readFile(log, 'utf8')).trimEnd().split('\n');
   const ofPanda = events
-    .map((line) => JSON.parse(line) as Record<string, unknown>) // as: one event a line
+    // Safe because each line is one audit event.
+    .map((line) => JSON.parse(line) as Record<string, unknown>)
     .filter(({ impersonatedUser }) => impersonatedUser !== undefined);
   expect(ofPanda.map((event) => event['authenticationMetadata'])).toEqual([
     { impersonationConstraint: 'impersonate:user-info' },

@@ -1,5 +1,5 @@
-// Defaults that a definition got later make a large object of each small one when it is read: that costs whoever reads it time, and
-// the server no memory.
+// A default added to a CRD later can make small stored objects large on read. The server must not
+// retain the enlarged objects.
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
@@ -12,7 +12,7 @@ const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const desks = '/apis/example.com/v1/namespaces/default/desks';
 const count = 130;
 const objectBytes = 500_000;
-/** Of 65 MB. */
+/** The enlarged objects total 65 MB. */
 const maxHeldBytes = 45_000_000;
 const drawers = Object.fromEntries(Array.from({ length: 30_000 }, (_, n) => [`drawer${n}`, n]));
 
@@ -55,32 +55,37 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-/** What the server still holds once somebody has read so many bytes, none of which are kept here. */
+/** Reads and discards that many response bytes, then returns the buffer memory still in use. */
 async function buffersAfter(path: string, bytesWanted: number): Promise<number> {
   await collectGarbage();
   const before = process.memoryUsage().arrayBuffers;
   const sent = request(server.options(path)).end();
-  const [response] = (await once(sent, 'response')) as [IncomingMessage]; // as: node's event
+  // Safe because the response event emits an IncomingMessage.
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
   let bytes = 0;
   for await (const chunk of response) {
-    bytes += (chunk as Buffer).length; // as: no encoding is set
+    bytes += (chunk as Buffer).length; // Safe because no encoding is set.
     if (bytes >= bytesWanted) break;
   }
   expect(bytes).toBeGreaterThanOrEqual(bytesWanted);
   const held = (): number => process.memoryUsage().arrayBuffers - before;
-  // What a buffer took is given back a while after it was found to be garbage.
+  // Buffer memory is released some time after garbage collection.
   for (let round = 0; round < 50 && held() > maxHeldBytes; round++) await collectGarbage();
   return held();
 }
 
-it('a list holds them all', async () => {
+it('a list includes the defaults', async () => {
   const { json } = await server.ask(`${desks}?limit=3`);
-  const items = json['items'] as { metadata: { name: string }; spec: object }[]; // as: a list
+  // Safe because the response is a list.
+  const items = json['items'] as { metadata: { name: string }; spec: object }[];
   expect(items.map(({ metadata }) => metadata.name)).toEqual(['d0', 'd1', 'd10']);
   for (const { spec } of items) expect(Object.keys(spec)).toEqual(['n', 'drawers']);
   expect(isDeepStrictEqual(items[2]?.spec, { n: 10, drawers })).toBe(true);
 });
 
-it.each([desks, `${desks}?watch=1&resourceVersion=0`])('nothing of %s stays', async (path) => {
-  expect(await buffersAfter(path, count * objectBytes)).toBeLessThanOrEqual(maxHeldBytes);
-});
+it.each([desks, `${desks}?watch=1&resourceVersion=0`])(
+  'does not retain memory after reading %s',
+  async (path) => {
+    expect(await buffersAfter(path, count * objectBytes)).toBeLessThanOrEqual(maxHeldBytes);
+  },
+);

@@ -1,4 +1,4 @@
-// Documents of a catalog with one more kind, Widget.
+// Builds OpenAPI documents for the built-in resources and a custom Widget kind.
 import type { DocumentReply } from '../../../apiserver/http/response/cached-document.js';
 import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
 import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';

@@ -27,7 +27,7 @@ describe('OpenAPI v2', () => {
     ).toMatchObject({ 'x-kubernetes-patch-merge-key': 'name' });
   });
 
-  it('tells which kinds are sent back when they are deleted', async () => {
+  it('documents which kinds return the deleted object', async () => {
     const { paths } = await read(v2().answer({}));
     const answer = (path: string): Tree =>
       paths![path]!['delete']!['responses']!['200']!['schema']!;
@@ -37,20 +37,20 @@ describe('OpenAPI v2', () => {
     expect(answer('/apis/node.k8s.io/v1/runtimeclasses/{name}')['$ref']).toMatch(/\.Status$/);
   });
 
-  it('writes a custom kind in version 2 words', async () => {
+  it('converts a custom resource schema to OpenAPI v2', async () => {
     const { rows, known } = withWidget();
     const widget = (await read(v2(rows, known).answer({})))['definitions']![schemaName]![
       'properties'
     ]!;
-    // Version 2 has no words for two types.
+    // OpenAPI v2 cannot express a union of types.
     expect(widget['spec']!['properties']!['size']).toEqual({ 'x-kubernetes-int-or-string': true });
     expect(widget['open']).not.toHaveProperty('properties');
-    // Null counts as missing there, and defaults are left out.
+    // Nullable fields are not required in v2, and defaults are omitted.
     expect(widget['spec']).toMatchObject({ required: ['name'], properties: { name: {} } });
     expect(widget['spec']!['properties']!['name']).toEqual({ type: 'string' });
   });
 
-  it('lists no members of a custom kind that takes any', async () => {
+  it('omits the properties of a custom kind that preserves unknown fields', async () => {
     const { rows, known } = withWidget({ 'x-kubernetes-preserve-unknown-fields': true });
     expect((await read(v2(rows, known).answer({})))['definitions']![schemaName]).toEqual({
       type: 'object',
@@ -59,7 +59,7 @@ describe('OpenAPI v2', () => {
     });
   });
 
-  it('answers in protobuf to clients that speak only that', async () => {
+  it('serves protobuf on request', async () => {
     const documents = v2();
     const reply = await documents.answer({
       accept: 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf',
@@ -77,7 +77,7 @@ describe('OpenAPI v2', () => {
     );
   });
 
-  it('is packed for clients that accept it', async () => {
+  it('is gzipped for clients that accept it', async () => {
     const documents = v2();
     const reply = await documents.answer({ acceptEncoding: 'gzip, deflate' });
     expect(reply.headers).toMatchObject({ 'Content-Encoding': 'gzip' });

@@ -1,4 +1,4 @@
-// The OpenAPI v3 documents, and what both versions do with large definitions.
+// Tests the OpenAPI v3 documents, and both versions with large CRDs.
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
 import { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
@@ -29,7 +29,7 @@ describe('OpenAPI v3', () => {
     expect(Object.keys(paths!)).toContain('apis/autoscaling/v2');
   });
 
-  it('may be kept for ever behind the hash, and answers 304 to its ETag', async () => {
+  it('is immutable under its hash URL and returns 304 for its ETag', async () => {
     const documents = v3();
     const reply = await documents.answer('/openapi/v3/apis/apps/v1', null, {});
     const tag = reply!.headers!['ETag']!;
@@ -48,7 +48,7 @@ describe('OpenAPI v3', () => {
     expect(await documents.answer('/openapi/v3/apis/nope/v1', null, {})).toBeUndefined();
   });
 
-  it('tells kubectl that a PATCH takes fieldValidation and dryRun', () => {
+  it('advertises fieldValidation and dryRun on PATCH for kubectl', () => {
     for (const path of Object.values(core['paths']!)) {
       const patch = path['patch'];
       if (patch === undefined || patch['x-kubernetes-action'] !== 'patch') continue;
@@ -64,7 +64,7 @@ describe('OpenAPI v3', () => {
     ).toEqual({ group: '', kind: 'Pod', version: 'v1' });
   });
 
-  it('gives every operation an id of its own', async () => {
+  it('gives every operation a unique ID', async () => {
     const documents = v3();
     const rows = catalog();
     const ids: string[] = [];
@@ -89,7 +89,7 @@ describe('OpenAPI v3', () => {
     );
   });
 
-  it('refers only to schemas that it carries, and keeps our markers to itself', () => {
+  it('has no dangling references and omits internal markers', () => {
     const text = JSON.stringify(core);
     const schemas = core['components']!['schemas']!;
     for (const [, name] of text.matchAll(/"#\/components\/schemas\/([^"]+)"/g))
@@ -122,7 +122,7 @@ describe('OpenAPI v3', () => {
     );
   });
 
-  it('is made anew after a failure: a file could not be opened for a moment', async () => {
+  it('is rebuilt after a transient I/O error', async () => {
     let opened = 0;
     const texts = (): Descriptions =>
       new Descriptions(() => {
@@ -142,7 +142,7 @@ describe('OpenAPI v3', () => {
     expect((await older.answer({})).code).toBe(200);
   });
 
-  it('says how to get the texts where they were not built', async () => {
+  it('explains how to build the descriptions when they are missing', async () => {
     const bare = new OpenApiV3(catalog(), types, new Descriptions(() => undefined), 'v1.36.0');
     const document = await read(bare.answer('/openapi/v3/api/v1', null, {}));
     const pod = document['components']!['schemas']!['io.k8s.api.core.v1.Pod']!;
@@ -150,7 +150,7 @@ describe('OpenAPI v3', () => {
     expect(pod['properties']!['kind']).not.toHaveProperty('description');
   });
 
-  it('describes of a custom kind only what every object has', async () => {
+  it('adds descriptions only to the standard fields of a custom kind', async () => {
     const { rows, known } = withWidget();
     const { properties } = (
       await read(v3(rows, known).answer('/openapi/v3/apis/example.com/v1', null, {}))
@@ -163,7 +163,7 @@ describe('OpenAPI v3', () => {
     });
   });
 
-  it('publishes a custom kind and its list, and takes them back', async () => {
+  it('publishes a custom kind and its list, and removes them with the resource', async () => {
     const { rows, known } = withWidget();
     const documents = v3(rows, known);
     const schemas = (await read(documents.answer('/openapi/v3/apis/example.com/v1', null, {})))[
@@ -177,7 +177,7 @@ describe('OpenAPI v3', () => {
     expect(await documents.answer('/openapi/v3/apis/example.com/v1', null, {})).toBeUndefined();
   });
 
-  it('offers strategic merge patches for built-in kinds only: kubectl apply picks what it finds here', async () => {
+  it('advertises strategic merge patch only for built-in kinds, since kubectl apply relies on it', async () => {
     const { rows, known } = withWidget();
     const strategic = 'application/strategic-merge-patch+json';
     const patchOf = (group: string, plural: string, documents: Tree): Tree =>
@@ -195,7 +195,7 @@ describe('OpenAPI v3', () => {
     }
   });
 
-  it('keeps the documents of groups that a change of the catalog left alone', async () => {
+  it('keeps the cached documents of unaffected groups when resources change', async () => {
     const { rows, known } = withWidget();
     const documents = v3(rows, known);
     const before = (await documents.answer('/openapi/v3/apis/apps/v1', null, {}))!.body;
@@ -204,7 +204,7 @@ describe('OpenAPI v3', () => {
   });
 });
 
-describe('a document with large definitions', () => {
+describe('a document with large CRDs', () => {
   const leaf: SchemaNode = { type: 'string', description: 'x'.repeat(200) };
   const wide = (child: SchemaNode): SchemaNode => ({
     type: 'object',
@@ -212,7 +212,7 @@ describe('a document with large definitions', () => {
   });
   const protobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
-  /** Turns of the event loop that others get while a document is made. */
+  /** Returns the number of event-loop iterations per MiB while a document is built. */
   async function turnsDuring(made: Promise<{ body: Uint8Array } | undefined>): Promise<number> {
     let turns = 0;
     let isMade = false;
@@ -226,7 +226,7 @@ describe('a document with large definitions', () => {
     return turns / (reply!.body.length / 2 ** 20);
   }
 
-  it('shows a resource that is embedded below many lists', async () => {
+  it('includes an embedded resource nested in many arrays', async () => {
     let deep: SchemaNode = { type: 'object', 'x-kubernetes-embedded-resource': true };
     for (let depth = 0; depth < 60; depth++) deep = { type: 'array', items: deep };
     const { rows, known } = withWidget({ properties: { deep } });
@@ -234,7 +234,7 @@ describe('a document with large definitions', () => {
     expect(Buffer.from(reply!.body).toString()).toContain('"required":["kind","apiVersion"]');
   });
 
-  it('is written in many turns of the event loop, in every form', async () => {
+  it('yields to the event loop in every format', async () => {
     const { rows, known } = withWidget();
     const [widget] = rows.version('example.com', 'v1');
     for (let at = 0; at < 8; at++) {

@@ -1,4 +1,4 @@
-// What is answered outside the resources, and where there is nothing.
+// Tests non-resource endpoints and unknown paths.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { definition } from '../controllers/definitions.js';
 import { configmap, configmaps, TestServer } from '../../support/running-server.js';
@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-describe('paths that lead nowhere', () => {
+describe('unknown paths', () => {
   it.each([
     ['GET', '/api/v1/nonsense', 404, 'the server could not find the requested resource'],
     [
@@ -19,7 +19,7 @@ describe('paths that lead nowhere', () => {
       404,
       'the server could not find the requested resource',
     ],
-    // Whoever may do everything in one namespace may do nothing to others.
+    // Permissions in one namespace must not reach another Namespace object.
     [
       'DELETE',
       '/api/v1/namespaces/default/namespaces/kube-system',
@@ -68,7 +68,7 @@ describe('paths that lead nowhere', () => {
     expect(answer.json).toMatchObject({ kind: 'Status', status: 'Failure', message, code });
   });
 
-  it('of custom resources are those of their scope alone', async () => {
+  it('include creating a namespaced custom resource at cluster scope', async () => {
     await server.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition());
     while ((await server.ask('/apis/example.com/v1/widgets')).code === 404);
     const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'a' } };
@@ -77,7 +77,7 @@ describe('paths that lead nowhere', () => {
     expect((await server.post(inNamespace, widget)).code).toBe(201);
   });
 
-  it('outside the API do not tell where others lead: that is for who may see /', async () => {
+  it('outside the API return a plain 404 without the path index, which only / serves', async () => {
     for (const path of ['/nonsense', '/openapi', '/openapi/v3/apis/nonsense']) {
       const { code, text } = await server.ask(path);
       expect([code, text]).toEqual([404, '404 page not found\n']);
@@ -86,7 +86,7 @@ describe('paths that lead nowhere', () => {
     expect(paths).toEqual(expect.arrayContaining(['/apis/apps/v1', '/metrics']));
   });
 
-  it('/api/kubernetes and unknown groups are 404, a slash at the end does no harm', async () => {
+  it('include /api/kubernetes and unknown groups, but not a trailing slash', async () => {
     expect((await server.ask('/api/kubernetes')).code).toBe(404);
     expect((await server.ask('/apis/nonsense')).code).toBe(404);
     expect((await server.ask('/apis/apps/')).code).toBe(200);
@@ -94,28 +94,28 @@ describe('paths that lead nowhere', () => {
 });
 
 describe('health', () => {
-  it('is `ok`, or every check with ?verbose', async () => {
+  it('returns `ok`, or lists every check with ?verbose', async () => {
     expect((await server.ask('/livez')).text).toBe('ok');
     const verbose = await server.ask('/readyz?verbose');
     expect(verbose.headers['content-type']).toBe('text/plain; charset=utf-8');
     expect(verbose.text).toMatch(/^\[\+\]ping ok\n(?:\[\+\]\S+ ok\n)+readyz check passed\n$/);
   });
 
-  it('leaves out what is excluded and says what it does not know', async () => {
+  it('skips excluded checks and warns about unknown ones', async () => {
     const { text } = await server.ask('/livez?verbose&exclude=etcd&exclude=foo,bar');
     expect(text).toBe(
       '[+]ping ok\n[+]etcd excluded: ok\nwarn: some health checks cannot be excluded: no matches for "foo", "bar"\nlivez check passed\n',
     );
   });
 
-  it('has a path a check', async () => {
+  it('serves each check at its own path', async () => {
     expect((await server.ask('/readyz/etcd')).text).toBe('ok');
     expect((await server.ask('/readyz/nonsense')).code).toBe(404);
   });
 });
 
 describe('/version', () => {
-  it('is one that clients can compare with', async () => {
+  it('reports a semantic version and the platform', async () => {
     const { json } = await server.ask('/version');
     expect(json).toMatchObject({ major: '1', minor: '36' });
     expect(json['gitVersion']).toMatch(/^v1\.36\.\d+\+frontdesk$/);
@@ -123,8 +123,8 @@ describe('/version', () => {
   });
 });
 
-describe('the store, shown', () => {
-  it('has a key an object, with its revisions and history', async () => {
+describe('/inspect/v1/keys', () => {
+  it('lists keys and their revision history', async () => {
     await server.post(configmaps, configmap('shown', { v: '1' }));
     await server.ask(`${configmaps}/shown`, {
       method: 'PATCH',
@@ -143,7 +143,7 @@ describe('the store, shown', () => {
     expect(JSON.stringify(list.json)).toContain('/registry/namespaces/default');
     expect(await server.ask('/inspect/v1/keys?prefix=/none/')).toMatchObject({
       json: { count: 0, keys: [] },
-      // Made while it is read, so nobody knows its length: others are served in between.
+      // The body is streamed, so that other requests are served in between.
       headers: { 'transfer-encoding': 'chunked' },
     });
   });
@@ -157,7 +157,7 @@ describe('the store, shown', () => {
 });
 
 describe('/metrics', () => {
-  it('counts what was asked before anybody looked', async () => {
+  it('counts requests made before the first scrape', async () => {
     await server.ask('/api/v1/nodes');
     const { text, headers } = await server.ask('/metrics');
     expect(headers['content-type']).toContain('text/plain');

@@ -1,4 +1,4 @@
-// Requests sent before the answers to earlier ones were read, or given up with them.
+// Tests HTTP/1.1 pipelining, including connections that close with requests pending.
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
@@ -23,12 +23,12 @@ async function connectAsAdmin(): Promise<TLSSocket> {
 const request = (line: string, body = ''): string =>
   `${line} HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
 
-describe('a request behind an answer that is not read yet', () => {
+describe('a request pipelined behind an unread response', () => {
   const long = 'x'.repeat(100_000);
 
-  it.each(['whole', 'with its body later'])('arrives, when it is sent %s', async (how) => {
+  it.each(['whole', 'with its body later'])('is processed when it is sent %s', async (how) => {
     const socket = await connectAsAdmin();
-    // More than the system takes between the two, so that the last of them waits for its reader.
+    // Exceed the socket buffers, so that the last response is blocked on the client.
     socket.write(request(`GET ${configmaps}/big`).repeat(16));
     await once(socket, 'readable');
     const names = ['first', 'second', 'third'].map((name) => `${name}-${how.length}`);
@@ -51,7 +51,7 @@ describe('a request behind an answer that is not read yet', () => {
 });
 
 it.each(['websocket', 'SPDY/3.1'])(
-  'who asks for %s behind other requests is answered behind them, without it',
+  'a pipelined %s upgrade request is served in order without upgrading',
   async (protocol) => {
     const socket = await connectAsAdmin();
     const headers = `Host: a\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\nSec-WebSocket-Key: a\r\n\r\n`;
@@ -62,7 +62,7 @@ it.each(['websocket', 'SPDY/3.1'])(
   },
 );
 
-it('watches behind another one keep nothing for their reader yet', async () => {
+it('watches pipelined behind another watch do not buffer events', async () => {
   const socket = await connectAsAdmin();
   let text = '';
   socket.on('data', (chunk: Buffer) => (text += chunk.toString('latin1')));
@@ -80,7 +80,7 @@ async function eventsSent(): Promise<number> {
   return Number(/^apiserver_watch_events_total.*"ConfigMap".* (\d+)$/m.exec(text)?.[1] ?? 0);
 }
 
-it('a client that sends thousands of requests before it has an answer gets them all', async () => {
+it('a client that pipelines thousands of requests gets all responses', async () => {
   const socket = await connectAsAdmin();
   const sent = 20_000;
   let answers = 0;
@@ -95,13 +95,13 @@ it('a client that sends thousands of requests before it has an answer gets them 
 });
 
 describe('a connection that closes', () => {
-  it('gives back the places of requests whose answers were queued', async () => {
+  it('releases the in-flight slots of requests with queued responses', async () => {
     const socket = await connectAsAdmin();
     socket.write(request(`GET ${configmaps}/big`).repeat(16));
     await once(socket, 'readable');
     expect(await inFlight()).toBeGreaterThan(1);
     socket.destroy();
-    // The one that asks; closing takes a moment.
+    // The metrics request counts itself. The close is asynchronous, so poll.
     for (let tries = 0; (await inFlight()) > 1 && tries < 50; tries++) await server.ask('/healthz');
     expect(await inFlight()).toBe(1);
   });

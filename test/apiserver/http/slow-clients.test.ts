@@ -1,4 +1,4 @@
-// Clients who keep many seats and do nothing for it: others who wait for seats have them after a second.
+// Idle clients that hold many APF seats lose them to waiting requests after one second.
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { connect as connectHttp2 } from 'node:http2';
@@ -22,7 +22,7 @@ beforeEach(async () => {
     '--max-requests-inflight=170',
     '--max-mutating-requests-inflight=10',
   ]);
-  // A list of more than a hundred takes two seats: with one he would be served beside the others.
+  // A list of over 100 objects takes two seats. A one-seat request would be dispatched anyway.
   for (let count = 0; count < 110; count++) await server.post(configmaps, configmap(`a${count}`));
 });
 afterEach(async () => {
@@ -38,7 +38,7 @@ async function expectRoomForOthers(): Promise<void> {
   expect(lists.map(({ code }) => code)).toEqual([200, 200, 200, 200]);
 }
 
-it('who begins many bodies and ends none keeps nobody waiting', async () => {
+it('a client with many stalled uploads does not block others', async () => {
   const sockets = await Promise.all(
     Array.from({ length: 100 }, async () => {
       const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
@@ -53,7 +53,7 @@ it('who begins many bodies and ends none keeps nobody waiting', async () => {
   for (const socket of sockets) socket.destroy();
 });
 
-it('who takes none of many answers keeps nobody waiting', async () => {
+it('a client that reads none of its responses does not block others', async () => {
   const session = connectHttp2(`https://127.0.0.1:${server.port}`, {
     ca: server.authority,
     settings: { initialWindowSize: 0 },

@@ -1,4 +1,4 @@
-// Clients that ask and do not read what they get: they may cost themselves their connection, and nobody else anything.
+// A client that does not read its responses may lose its connection but must not affect others.
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ beforeAll(async () => {
     `--token-auth-file=${tokens}`,
     '--authorization-mode=AlwaysAllow',
   ]);
-  // Together more than the system takes for a client that does not read.
+  // In total, these exceed the socket buffers.
   const big = 'x'.repeat(1_000_000);
   for (let i = 0; i < 16; i++) await server.post(configmaps, configmap(`big-${i}`, { big }));
 });
@@ -35,7 +35,7 @@ const isWatched = async (): Promise<boolean> =>
 
 const headers = { Authorization: 'Bearer secret' };
 
-/** Asks, takes the first bytes of the answer and no more. */
+/** Sends a request and stops reading after the first bytes of the response. */
 async function askAndStop(path: string): Promise<TLSSocket> {
   const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
   socket.on('error', () => undefined);
@@ -47,7 +47,7 @@ async function askAndStop(path: string): Promise<TLSSocket> {
   return socket;
 }
 
-it('a client that does not read its answer keeps its place no longer than a request may take', async () => {
+it('a client that does not read holds its in-flight slot only until the request timeout', async () => {
   const silent = await Promise.all([askAndStop(configmaps), askAndStop(configmaps)]);
   const ask = async (): Promise<number> =>
     (await server.ask('/version', { headers, asAdmin: false })).code;
@@ -57,14 +57,14 @@ it('a client that does not read its answer keeps its place no longer than a requ
   for (const socket of silent) socket.destroy();
 });
 
-it('a watch that is over does not wait for a client that reads nothing', async () => {
+it('a timed-out watch ends even if the client does not read', async () => {
   const socket = await askAndStop(`${configmaps}?watch=1&timeoutSeconds=1`);
   expect(await isWatched()).toBe(true);
   while (await isWatched()) await server.ask('/healthz');
   socket.destroy();
 });
 
-it('a watch of a client that stops reading is cut off', async () => {
+it('a watch is terminated when its client stops reading', async () => {
   const socket = await askAndStop(`${configmaps}?watch=1`);
   expect(await isWatched()).toBe(true);
   while (await isWatched()) await server.ask('/healthz');

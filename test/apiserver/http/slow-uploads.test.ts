@@ -1,5 +1,5 @@
-// Clients who begin to send a body that nobody wants, and never end: they are answered at once, and hold no place among the requests in
-// flight.
+// A request whose body is not needed gets its response at once and holds no in-flight slot, even if
+// the upload never finishes.
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
@@ -7,7 +7,7 @@ import { connect } from 'node:tls';
 import { expect, it } from '@jest/globals';
 import { configmaps, TestServer } from '../../support/running-server.js';
 
-it('nobody waits for the body of who may not write', async () => {
+it('rejects an unauthorized write without waiting for its body', async () => {
   const server = await TestServer.start();
   const answers = Array.from({ length: 20 }, async () => {
     const socket = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
@@ -24,7 +24,7 @@ it('nobody waits for the body of who may not write', async () => {
   await server.stop();
 });
 
-it('what is sent to a Pod is not taken in: it would count nowhere', async () => {
+it('does not buffer the body of a Pod attach request, which no limit would cover', async () => {
   const server = await TestServer.start();
   const headers = { 'Content-Length': '100000' };
   const path = '/api/v1/namespaces/default/pods/a/attach';

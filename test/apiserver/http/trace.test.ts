@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-it('a create can be followed from its socket to the log and to who watches', async () => {
+it('traces a create from the socket through the Raft log to its watchers', async () => {
   const watching = get(server.options(`${configmaps}?watch=1`));
   await once(watching, 'response');
   const marks: Marked[] = [];

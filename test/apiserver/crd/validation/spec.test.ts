@@ -1,13 +1,13 @@
-// What the server says of a definition that is not in order.
+// Tests the validation of CRD specs.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { checkSpec, schemaWarnings } from '../../../../apiserver/crd/validation/spec.js';
 import { customResourceDefinition } from '../../../../apiserver/crd/crd-strategy.js';
 import { definition, specOf, type VersionSketch } from '../../controllers/definitions.js';
 
-/** As it is when it is checked: completed by the server. */
+/** Applies the defaults, as the server does before validation. */
 function completed(body: JsonObject): KubeObject {
-  const object = structuredClone(body) as KubeObject; // as: a whole definition
+  const object = structuredClone(body) as KubeObject; // Safe because this is a complete CRD.
   customResourceDefinition.applyDefaults?.(object);
   return object;
 }
@@ -29,12 +29,12 @@ const embedded = (metadata: JsonObject): JsonObject => ({
   properties: { metadata },
 });
 
-describe('a definition', () => {
-  it('in order is accepted', () => {
+describe('CRD validation', () => {
+  it('accepts a valid CRD', () => {
     expect(problems(definition())).toEqual([]);
   });
 
-  it('has good names, group and scope', () => {
+  it('rejects invalid names, group and scope', () => {
     expect(
       problems(
         definition(
@@ -56,7 +56,7 @@ describe('a definition', () => {
     ]);
   });
 
-  it('stores exactly one version, each under its own name', () => {
+  it('requires unique version names and exactly one storage version', () => {
     const twice = problems(definition([{}, { storage: true }])).map((line) =>
       line.replace(/\[\{.*\}\]/, '…'),
     );
@@ -66,7 +66,7 @@ describe('a definition', () => {
     ]);
   });
 
-  it('is told of a schema where the real server keeps it', () => {
+  it('reports schema errors at the same field paths as kube-apiserver', () => {
     const bad = { properties: { a: {} } };
     const rule = 'type: Required value: must not be empty for specified object fields';
     expect(ofSchema(bad)).toEqual([`spec.validation.openAPIV3Schema.properties[a].${rule}`]);
@@ -75,9 +75,10 @@ describe('a definition', () => {
     ]);
   });
 
-  it('has a schema in every version', () => {
+  it('requires a schema in every version', () => {
     const body = definition();
-    const [version] = body.spec['versions'] as JsonObject[]; // as: made above
+    // Safe because the helper builds an array of objects.
+    const [version] = body.spec['versions'] as JsonObject[];
     delete version!['schema'];
     expect(problems(body)).toEqual([
       'spec.versions[0].schema.openAPIV3Schema: Required value: schemas are required',
@@ -161,7 +162,7 @@ describe('a definition', () => {
       { a: { type: 'string', 'x-kubernetes-validations': [{ rule: 'true', fieldPath: '.b\n' }] } },
       '~properties[a].x-kubernetes-validations[0].fieldPath: Invalid value: ".b\\n": must not contain line breaks',
     ],
-  ])('is refused the property %j', (properties: JsonObject, problem) => {
+  ])('rejects the property %j', (properties: JsonObject, problem) => {
     expect(ofSpec(properties)).toContain(problem);
   });
 
@@ -177,7 +178,7 @@ describe('a definition', () => {
       { type: 'integer', default: 5 },
       'metadata: Invalid value: {"finalizers":5}: json: cannot unmarshal number into Go struct field ObjectMeta.finalizers of type []string',
     ],
-  ])('gives resources it embeds no metadata by default with a bad %s', (member, node, why) => {
+  ])('rejects an invalid default for metadata.%s of an embedded resource', (member, node, why) => {
     const a = embedded({ type: 'object', properties: { [member]: node } });
     const shown = JSON.stringify(node['default']);
     expect(ofSpec({ a })).toEqual([
@@ -185,12 +186,12 @@ describe('a definition', () => {
     ]);
   });
 
-  it('may name unknown members in the metadata it gives by default to resources it embeds', () => {
+  it('allows unknown fields in the default metadata of an embedded resource', () => {
     const metadata = { type: 'object', default: { name: 'Bar', unknown: 'unknown' } };
     expect(ofSpec({ a: embedded(metadata) })).toEqual([]);
   });
 
-  it('names the keys of its map lists among required or defaulted members', () => {
+  it('requires list map keys to be required or defaulted properties', () => {
     const list = {
       type: 'array',
       'x-kubernetes-list-type': 'map',
@@ -203,7 +204,7 @@ describe('a definition', () => {
     ]);
   });
 
-  it('may take an integer or a string in the one way there is', () => {
+  it('accepts the two allowed anyOf patterns for int-or-string', () => {
     const port = {
       'x-kubernetes-int-or-string': true,
       anyOf: [{ type: 'integer' }, { type: 'string' }],
@@ -213,7 +214,7 @@ describe('a definition', () => {
     expect(ofSpec({ port, also })).toEqual([]);
   });
 
-  it('leaves metadata to the server', () => {
+  it('allows constraints on metadata only for name and generateName', () => {
     expect(
       ofSchema({
         properties: { metadata: { type: 'object', properties: { labels: { type: 'object' } } } },
@@ -227,7 +228,7 @@ describe('a definition', () => {
     ).toEqual([]);
   });
 
-  it('has sound columns, subresources and selectable fields', () => {
+  it('rejects invalid printer columns, subresources and selectable fields', () => {
     expect(
       ofSchema(specOf({ a: { type: 'object' } }), {
         additionalPrinterColumns: [{ name: 'A', type: 'text', jsonPath: 'spec' }],
@@ -244,7 +245,7 @@ describe('a definition', () => {
     ]);
   });
 
-  it('names its conversion webhook completely', () => {
+  it('rejects an invalid conversion webhook', () => {
     const webhook = { conversionReviewVersions: ['v7'], clientConfig: { url: 'http://x/?a=b' } };
     expect(
       problems(definition([{}], {}, { conversion: { strategy: 'Webhook', webhook } })),
@@ -255,7 +256,7 @@ describe('a definition', () => {
     ]);
   });
 
-  it('is warned of formats nobody checks', () => {
+  it('warns about unrecognized formats', () => {
     const schema = specOf({
       a: { type: 'string', format: 'foo' },
       b: { type: 'string', format: 'date' },
@@ -265,7 +266,7 @@ describe('a definition', () => {
     ]);
   });
 
-  it('in a group of the community needs its approval', () => {
+  it('requires the api-approved annotation in a protected group', () => {
     const object = completed(definition([{}], {}, { group: 'x.k8s.io' }));
     const found = (): string[] =>
       (customResourceDefinition.validateCreate?.(object) ?? []).map(

@@ -82,7 +82,7 @@ describe('discovery', () => {
     );
   });
 
-  it('answers with or without a slash at the end, and not at all for what is not there', () => {
+  it('ignores a trailing slash and returns nothing for unknown paths', () => {
     expect(page('/apis/apps/')).toBe(page('/apis/apps'));
     expect(json('/apis/apps')).toMatchObject({ kind: 'APIGroup', apiVersion: 'v1', name: 'apps' });
     const discovery = new Discovery(catalog(), 'x');
@@ -90,7 +90,7 @@ describe('discovery', () => {
       expect(discovery.answer(path, {})).toBeUndefined();
   });
 
-  it('is YAML for who asks for it', () => {
+  it('serves YAML on request', () => {
     const discovery = new Discovery(catalog(), 'x');
     for (const path of ['/api', '/api/v1', '/apis', '/apis/apps', '/apis/apps/v1']) {
       const reply = discovery.answer(path, { accept: 'application/yaml' });
@@ -126,7 +126,7 @@ describe('discovery', () => {
     });
   });
 
-  it('aggregates all groups when the client prefers that, and says so in the content type', () => {
+  it('serves aggregated discovery when the client prefers it, with the matching content type', () => {
     const discovery = new Discovery(catalog(), 'x');
     const reply = discovery.answer('/apis', {
       accept: `${aggregatedAccept};profile=nopeer,${aggregatedAccept},application/json`,
@@ -156,7 +156,7 @@ describe('discovery', () => {
     expect(plain?.contentType).toBe('application/json');
   });
 
-  it('answers 304 to a client that has the aggregated document', () => {
+  it('returns 304 when the ETag of the aggregated document matches', () => {
     const discovery = new Discovery(catalog(), 'x');
     const first = discovery.answer('/apis', { accept: aggregatedAccept });
     const tag = first?.headers?.['ETag'];
@@ -166,7 +166,7 @@ describe('discovery', () => {
     expect(again?.body).toHaveLength(0);
   });
 
-  it('shows a resource that comes and hides it when it goes', () => {
+  it('reflects added and removed resources', () => {
     const rows = catalog();
     const discovery = new Discovery(rows, 'x');
     const like = rows.find('apps', 'v1', 'deployments')!;

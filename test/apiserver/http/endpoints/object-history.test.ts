@@ -1,4 +1,4 @@
-// What became of an object (/inspect/v1/changes), and how far back that is known: for whom.
+// Tests authorization for /inspect/v1/changes and /inspect/v1/moment.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
 
@@ -19,14 +19,14 @@ afterAll(() => server.stop());
 
 const ada = { headers: { 'Impersonate-User': 'ada' } };
 
-it('who may read an object is told what became of it', async () => {
+it('returns the history of an object to a user who can get it', async () => {
   const path = `/inspect/v1/changes?of=${configmaps}/settings`;
   const { code, text } = await server.ask(path, ada);
   expect([code, text]).toEqual([200, expect.stringContaining('"colour":"green"')]);
   expect((await server.ask(path, { asAdmin: false })).code).toBe(403);
 });
 
-it('who may not is refused as for the object itself', async () => {
+it('returns the same Forbidden error as a get of the object', async () => {
   const secret = '/api/v1/namespaces/default/secrets/key';
   const { code, json } = await server.ask(`/inspect/v1/changes?of=${secret}`, ada);
   expect([code, json['message']]).toEqual([
@@ -38,7 +38,7 @@ it('who may not is refused as for the object itself', async () => {
   expect(all.code).toBe(403);
 });
 
-it('a user without any role learns how far back the past goes, a stranger does not', async () => {
+it('reports the oldest revision to any authenticated user, but not to anonymous ones', async () => {
   const path = '/inspect/v1/moment';
   const { code, json } = await server.ask(path, { headers: { 'Impersonate-User': 'ben' } });
   expect([code, json]).toEqual([200, expect.objectContaining({ oldest: 1 })]);

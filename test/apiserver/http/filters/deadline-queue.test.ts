@@ -3,7 +3,7 @@ import { DeadlineQueue } from '../../../../apiserver/http/filters/deadline-queue
 import { Slots } from '../../../../apiserver/http/filters/slot-array.js';
 import type { Clock } from '../../../../store/index.js';
 
-/** Time that moves when told; timers fire in order of their time. */
+/** A manually advanced clock that fires timers in time order. */
 class HandClock implements Clock {
   #nowMs = 0;
   #timers: { atMs: number; task: () => void }[] = [];
@@ -61,7 +61,7 @@ describe('DeadlineQueue', () => {
     expect([queue.size, clock.timers]).toEqual([0, 0]);
   });
 
-  it('forgets what was cancelled, and cancelling late or twice changes nothing', () => {
+  it('skips cancelled deadlines, and ignores late or repeated cancellation', () => {
     const clock = new HandClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
@@ -78,7 +78,7 @@ describe('DeadlineQueue', () => {
     expect(expired).toEqual(['second', 'third']);
   });
 
-  it('expires none that another has cancelled in the same moment, and loses none after it', () => {
+  it('skips a deadline cancelled by an expiry callback and still expires later ones', () => {
     const clock = new HandClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
@@ -92,7 +92,7 @@ describe('DeadlineQueue', () => {
     expect(expired).toEqual(['next']);
   });
 
-  it('expires in time what was there when another comes back', () => {
+  it('expires existing deadlines on time when a callback adds a new one', () => {
     const clock = new HandClock();
     const queue = new DeadlineQueue(100);
     const expired: string[] = [];
@@ -109,7 +109,7 @@ describe('DeadlineQueue', () => {
 });
 
 describe('Slots', () => {
-  it('uses places again and counts what is in them', () => {
+  it('reuses free slots and tracks its size', () => {
     const slots = new Slots<{ name: string }>();
     const first = slots.add({ name: 'a' });
     slots.add({ name: 'b' });

@@ -14,7 +14,7 @@ function limitedCall(clock: SteppedClock): Call {
   return call;
 }
 
-it('a request that was refused at once is not stopped at its deadline', () => {
+it('a request that already has a response is not aborted at its deadline', () => {
   const clock = new SteppedClock(0);
   const call = limitedCall(clock);
   call.answer(statusReply(call, unauthorized()));
@@ -22,7 +22,7 @@ it('a request that was refused at once is not stopped at its deadline', () => {
   expect([call.code, call.signal.aborted]).toEqual([401, false]);
 });
 
-it('a request that is not answered in time is stopped, and answered 504 whatever comes of it later', () => {
+it('a request that times out is aborted with 504, and a later response is ignored', () => {
   const clock = new SteppedClock(0);
   const call = limitedCall(clock);
   clock.advance(2000);

@@ -5,7 +5,7 @@ import { Call } from '../../../../apiserver/http/request-context.js';
 import { failureReply } from '../../../../apiserver/http/filters/error-to-status.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-it('work that was given up because the client has gone is no failure of the server', () => {
+it('an abort caused by a client disconnect maps to 504 and is not logged', () => {
   const request = new IncomingMessage(new Socket());
   const call = new Call(request, new ServerResponse(request), new SteppedClock(0));
   const logged: unknown[] = [];

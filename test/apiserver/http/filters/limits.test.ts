@@ -1,4 +1,4 @@
-// What a server survives: garbage, and more than it allows.
+// Tests that the server survives malformed input and enforces its request limits.
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
@@ -17,8 +17,8 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-describe('garbage', () => {
-  it('of any kind on any path never makes a 5xx', async () => {
+describe('malformed input', () => {
+  it('never causes a 5xx on any path', async () => {
     const segment = fc.oneof(
       fc.constantFrom(
         'api',
@@ -74,12 +74,13 @@ describe('garbage', () => {
     });
     await fc.assert(
       fc.asyncProperty(garbage, async ({ path, query: search, method, type, body }) => {
-        // A watch that succeeds has no end to wait for.
+        // A successful watch would never finish.
         fc.pre(!path.includes('watch') || method !== 'GET');
         const hasBody = method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS';
         const answer = await server.ask(`${path}?${search}`, {
           method,
-          // Node does not say how long the body of a DELETE is: it would be read as the next request.
+          // Node sets no Content-Length for DELETE, so the body would be parsed as the next
+          // request.
           headers: { 'Content-Type': type, ...(hasBody && { 'Content-Length': `${body.length}` }) },
           ...(hasBody && { body }),
         });
@@ -89,7 +90,7 @@ describe('garbage', () => {
     );
   });
 
-  it('on the socket ends that connection and nothing else', async () => {
+  it('on the socket closes only that connection', async () => {
     for (const bytes of ['\0\0\0\0', 'GET / HTTP/1.1\r\n\r\n', '\x16\x03\x01\xff\xff']) {
       const socket = connectTcp(server.port, '127.0.0.1');
       socket.on('error', () => undefined);
@@ -103,7 +104,7 @@ describe('garbage', () => {
     expect((await server.ask('/healthz')).code).toBe(200);
   });
 
-  it('of headers without end is cut off', async () => {
+  it('with oversized headers is rejected', async () => {
     const tls = connect({ port: server.port, host: '127.0.0.1', rejectUnauthorized: false });
     await once(tls, 'secureConnect');
     const answer = await said(tls, `GET / HTTP/1.1\r\nHost: a\r\nx: ${'y'.repeat(100_000)}`);
@@ -122,7 +123,7 @@ describe('garbage', () => {
 });
 
 describe('limits', () => {
-  it('refuse more requests at a time than allowed, but never those of system:masters', async () => {
+  it('reject requests above the in-flight limit, except from system:masters', async () => {
     const tokens = join(server.folder, 'limited.csv');
     await writeFile(tokens, 'secret,anna,7\n');
     const limited = await TestServer.start([
@@ -153,7 +154,7 @@ describe('limits', () => {
     await limited.stop();
   });
 
-  it('do not count who waits for a webhook', async () => {
+  it('do not count requests that wait for a webhook', async () => {
     const tokens = join(server.folder, 'waiting.csv');
     await writeFile(tokens, 'secret,anna,7\n');
     const limited = await TestServer.start([
@@ -195,7 +196,7 @@ describe('limits', () => {
     await limited.stop();
   });
 
-  it('stop a request that takes longer than it may', async () => {
+  it('abort a request that exceeds its timeout', async () => {
     const options = server.options(`${configmaps}?timeout=20ms`, {
       method: 'POST',
       headers: { 'Content-Length': '10' },

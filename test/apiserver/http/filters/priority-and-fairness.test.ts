@@ -1,4 +1,4 @@
-// A seat for each request, and an account of who sits.
+// Tests how the APF filter acquires and releases seats and tracks in-flight requests.
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { beforeEach, expect, it } from '@jest/globals';
@@ -28,7 +28,7 @@ const ask = (clock = new SteppedClock(0), name = 'anna'): Call => {
   return call;
 };
 
-it('who has left while somebody asked for his name leaves no gap', () => {
+it('does not leak a seat when the client disconnects during authentication', () => {
   const call = ask();
   call.response.emit('close');
   void takeSeat(fairness, metrics, 1000)(call);
@@ -37,7 +37,7 @@ it('who has left while somebody asked for his name leaves no gap', () => {
   expect(fairness.open).toEqual([]);
 });
 
-it('who leaves keeps his seat until nobody works for him any more', () => {
+it('holds the seat of a disconnected client until its handler finishes', () => {
   const call = ask();
   void takeSeat(fairness, metrics, 1000)(call);
   call.response.emit('close');
@@ -48,11 +48,11 @@ it('who leaves keeps his seat until nobody works for him any more', () => {
   expect(fairness.open).toEqual([]);
 });
 
-it('who waits has a seat a second after others have begun to keep theirs, whenever that is', async () => {
+it('seats a queued request once slow clients have held their seats for a second', async () => {
   fairness = new Fairness({
     ...{ readingMax: 400, writingMax: 200, isFair: true, away: () => 0 },
     standing: defaultFlowControl(''),
-    // Lists take several seats each: who needs one is served beside the others.
+    // Make each list take several seats, because a one-seat request would be dispatched anyway.
     known: { objects: () => 300, watchers: () => 0 },
   });
   const clock = new SteppedClock(0);

@@ -8,9 +8,9 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-it('the server can name what ran lately, for the log line about a long turn', async () => {
+it('lists recent requests for the "event loop blocked" log message', async () => {
   await server.ask('/api/v1/nodes');
-  // By now the one before it has ended for the server, too.
+  // After this round trip, the previous request has also finished on the server.
   await server.ask('/version');
   const sinceMs = performance.now();
   await server.ask('/api/v1/namespaces/default/pods?limit=1');

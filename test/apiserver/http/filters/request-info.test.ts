@@ -1,12 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import { isLongRunning, parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
+import {
+  isLongRunning,
+  parseRequestInfo,
+} from '../../../../apiserver/http/filters/request-info.js';
 
 const parse = (method: string, url: string) => {
   const [path = '', search = ''] = url.split('?');
   return parseRequestInfo(method, path, search);
 };
 
-describe('what a URL asks for', () => {
+describe('parseRequestInfo', () => {
   it.each([
     // method, URL, verb, group/version, namespace, resource, subresource, name
     ['GET', '/api/v1/nodes', 'list', '/v1', '', 'nodes', '', ''],
@@ -70,7 +73,7 @@ describe('what a URL asks for', () => {
     });
   });
 
-  it('what follows the subresource is kept', () => {
+  it('keeps the path segments after the subresource', () => {
     const rest = ['a', 'b'];
     expect(parse('GET', '/api/v1/namespaces/x/pods/p/proxy/a/b')).toMatchObject({ rest });
     expect(parse('GET', '/api/v1/proxy/nodes/n/a/b/')).toMatchObject({ rest });
@@ -79,15 +82,15 @@ describe('what a URL asks for', () => {
   it.each([
     ...['/', '/api', '/api/', '/api/v1', '/api/v1/watch', '/apis/apps', '/apis/apps/v1'],
     ...['/apis/apps/v1/proxy/', '/healthz', '/x/y/z/a'],
-  ])('%s is no resource', (path) => {
+  ])('%s is a non-resource path', (path) => {
     expect(parse('GET', path)).toMatchObject({ type: 'path', verb: 'get', path });
   });
 
-  it('a path with broken percent-encoding is the client’s mistake', () => {
+  it('rejects a path with invalid percent-encoding', () => {
     expect(() => parse('GET', '/api/v1/pods/%zz')).toThrow('invalid URL path');
   });
 
-  it('watches, exec and the like have no deadline; everything else has', () => {
+  it('classifies watch and exec as long-running', () => {
     expect(isLongRunning(parse('GET', '/api/v1/pods?watch=1'))).toBe(true);
     expect(isLongRunning(parse('POST', '/api/v1/namespaces/x/pods/p/exec'))).toBe(true);
     expect(isLongRunning(parse('GET', '/api/v1/pods'))).toBe(false);

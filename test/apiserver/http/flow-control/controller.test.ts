@@ -1,7 +1,10 @@
-// Who gets a seat, and who comes next.
+// Tests APF request classification, seat allocation and dispatch order.
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { defaultFlowControl } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
-import { Fairness, type FairnessParts } from '../../../../apiserver/http/flow-control/controller.js';
+import {
+  Fairness,
+  type FairnessParts,
+} from '../../../../apiserver/http/flow-control/controller.js';
 import { dealHand } from '../../../../apiserver/http/flow-control/shuffle-sharding.js';
 import type { Ticket } from '../../../../apiserver/http/flow-control/priority-level.js';
 import { Desk } from '../../../support/rest-fixture.js';
@@ -40,7 +43,7 @@ const asked = (
 });
 const placeOf = ({ flow, level }: Ticket): string => `${flow.schema.name} > ${level.name}`;
 
-describe('a request belongs to', () => {
+describe('classifies a request into FlowSchema > priority level', () => {
   const nodes = ['system:nodes'];
   const account = 'system:serviceaccount:kube-system:x';
   const accounts = ['system:serviceaccounts'];
@@ -61,7 +64,7 @@ describe('a request belongs to', () => {
   });
 });
 
-it('seats are dealt as kube-apiserver deals them', () => {
+it('computes the same seat limits as kube-apiserver', () => {
   const limits = open().levels.map(({ name, limits: { nominal, lower } }) => [
     name,
     nominal,
@@ -79,11 +82,11 @@ it('seats are dealt as kube-apiserver deals them', () => {
   });
 });
 
-describe('one with many requests', () => {
+describe('a flow with many requests', () => {
   const lists = (fairness: Fairness, count: number): Ticket[] =>
     Array.from({ length: count }, () => fairness.enter(asked('greedy', pods), 0));
 
-  it('waits, and in the end is refused, while another goes on', () => {
+  it('is queued and then rejected, while another flow is served', () => {
     stored = 10_000;
     const fairness = open();
     const states = lists(fairness, 500).map(({ state }) => state);
@@ -92,30 +95,30 @@ describe('one with many requests', () => {
     expect(fairness.enter(asked('polite'), 0).state).toBe('running');
   });
 
-  it('leaves the next seat to others', () => {
+  it('yields the next free seat to another flow', () => {
     stored = 10_000;
     const fairness = open();
     const tickets = lists(fairness, 300);
     const other = fairness.enter(asked('polite', pods), 1);
     expect(other.state).toBe('waiting');
-    // Each has its seats for a while: the greedy one has had more.
+    // After these requests finish, the greedy flow has used more seat time.
     for (const ticket of tickets.filter(({ state }) => state === 'running').slice(0, 2))
       fairness.leave(ticket, 100);
     expect(other.state).toBe('running');
   });
 
-  it('has had what it still has, and waits behind who has had many small ones since', () => {
+  it('is charged for its running requests, so a flow of short requests goes first', () => {
     stored = 10_000;
     const fairness = open();
     const [first] = lists(fairness, 300);
     for (let at = 0; at < 900; at += 3) fairness.leave(fairness.enter(asked('busy'), at), at + 3);
     const other = fairness.enter(asked('busy', pods), 1_000);
     expect(other.state).toBe('waiting');
-    fairness.leave(first!, 1_000); // there is one
+    fairness.leave(first!, 1_000); // Safe because the list is not empty.
     expect(other.state).toBe('running');
   });
 
-  it('gives back what its level has borrowed', () => {
+  it('returns the seats that its priority level borrowed', () => {
     const fairness = open();
     const own = ['system:serviceaccounts'];
     const ask = (at: number) => fairness.enter(asked('system:serviceaccount:a:x', pods, own), at);
@@ -130,7 +133,7 @@ describe('one with many requests', () => {
   });
 });
 
-it('a level that was deleted keeps no seats, though a request goes on in it', async () => {
+it('a deleted priority level reserves no seats, even with a request still running', async () => {
   const desk = await new Desk().open();
   const group = 'flowcontrol.apiserver.k8s.io';
   const levels = { group, resource: 'prioritylevelconfigurations' };
@@ -165,7 +168,7 @@ it('a level that was deleted keeps no seats, though a request goes on in it', as
   await desk.close();
 });
 
-it('who waits for a webhook leaves his seat to others meanwhile', () => {
+it('a request that waits for a webhook lends its seat to others', () => {
   const fairness = open({ readingMax: 1, writingMax: 1, isFair: false });
   const write = () => fairness.enter(asked('anna', pods, [], 'POST'), 0).state;
   expect([write(), write()]).toEqual(['running', 'over']);
@@ -173,14 +176,14 @@ it('who waits for a webhook leaves his seat to others meanwhile', () => {
   expect(write()).toBe('running');
 });
 
-it('many small bodies of unknown length are not refused where nobody can wait', () => {
+it('without APF, concurrent bodies of unknown length are not rejected', () => {
   const fairness = open({ isFair: false });
   const request = { ...asked('anna', pods, [], 'POST'), bodyBytes: undefined };
   const states = Array.from({ length: 200 }, () => fairness.enter(request, 0).state);
   expect(new Set(states)).toEqual(new Set(['running']));
 });
 
-it('a hand has different queues, the same for the same flow', () => {
+it('shuffle sharding deals distinct queues, deterministically for each flow', () => {
   const hand = dealHand('global-default\0anna', 128, 6);
   expect(new Set(hand).size).toBe(6);
   expect(hand.every((queue) => queue >= 0 && queue < 128)).toBe(true);

@@ -1,4 +1,4 @@
-// Priority and fairness as clients meet it: headers, metrics, dumps.
+// Tests APF as clients see it: response headers, metrics and debug dumps.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -25,10 +25,11 @@ afterAll(async () => {
 const anna = { headers: { Authorization: 'Bearer secret' }, asAdmin: false };
 const uidOf = async (path: string): Promise<string> => {
   const { json } = await limited.ask(`${group}/${path}`);
-  return (json as { metadata: { uid: string } }).metadata.uid; // as: every object has it
+  // Safe because every object has a UID.
+  return (json as { metadata: { uid: string } }).metadata.uid;
 };
 
-it('an answer names the flow schema and the priority level of its request', async () => {
+it('response headers identify the FlowSchema and priority level', async () => {
   const schema = {
     metadata: { name: 'anna' },
     spec: {
@@ -57,7 +58,7 @@ it('an answer names the flow schema and the priority level of its request', asyn
   });
 });
 
-it('what is going on can be looked at', async () => {
+it('serves debug dumps and metrics', async () => {
   const dump = async (name: string): Promise<string> =>
     (await limited.ask(`/debug/api_priority_and_fairness/${name}`)).text;
   expect(await dump('dump_priority_levels')).toMatch(/^exempt, +0, +false, +false, +0, +1, /m);
@@ -70,17 +71,17 @@ it('what is going on can be looked at', async () => {
   expect(text).toContain('apiserver_flowcontrol_nominal_limit_seats{priority_level="system"} 74');
 });
 
-it('who deletes the flow schema of administrators is still served', async () => {
+it('still serves administrators after the exempt FlowSchema is deleted', async () => {
   const schemaUid = 'x-kubernetes-pf-flowschema-uid';
   const deleted = await server.ask(`${group}/flowschemas/exempt`, { method: 'DELETE' });
   expect(deleted.code).toBe(200);
   let { headers } = await server.ask('/version');
-  // The deletion is heard of as by every watcher, a moment later.
+  // The controller sees the deletion through a watch, so poll for it.
   while (headers[schemaUid] !== '') ({ headers } = await server.ask('/version'));
   expect(headers['x-kubernetes-pf-prioritylevel-uid']).toMatch(/^[0-9a-f-]{36}$/);
 });
 
-it('without it there are no headers', async () => {
+it('omits the headers when APF is disabled', async () => {
   const plain = await TestServer.start(['--enable-priority-and-fairness=false']);
   expect((await plain.ask(configmaps)).headers).not.toHaveProperty(
     'x-kubernetes-pf-flowschema-uid',

@@ -1,4 +1,4 @@
-// Who sends a body slowly, while others wait for seats.
+// Tests the eviction of slow uploads when other requests are waiting for seats.
 import { beforeEach, expect, it } from '@jest/globals';
 import { defaultFlowControl } from '../../../../apiserver/kinds/flowcontrol/bootstrap-config.js';
 import { arrivingMs } from '../../../../apiserver/http/flow-control/slow-client-seats.js';
@@ -25,7 +25,7 @@ const enter = (name: string, method: string, bodyBytes: number, atMs: number): T
   return fairness.enter(asked, atMs);
 };
 
-/** Its body never comes. */
+/** Starts an upload whose body never arrives. */
 function upload(name: string, atMs = 0): Ticket {
   const ticket = enter(name, 'POST', 3_000_000, atMs);
   if (ticket.state === 'running')
@@ -36,7 +36,7 @@ function upload(name: string, atMs = 0): Ticket {
   return ticket;
 }
 
-it('gives way after a second, and no more than is needed', () => {
+it('evicts slow uploads after one second, and only as many as needed', () => {
   for (let count = 0; count < 100; count++) upload('greedy');
   const list = enter('polite', 'GET', 0, 1);
   fairness.arrivals.makeRoomFor(list, arrivingMs - 1);
@@ -46,7 +46,7 @@ it('gives way after a second, and no more than is needed', () => {
   expect(refused).toHaveLength(1);
 });
 
-it('leaves each his oldest one: bodies come through a bad line one after the other', () => {
+it('spares the oldest upload of each client, so that a slow link still makes progress', () => {
   const [, second] = [upload('anna'), upload('anna'), upload('anna')];
   for (let count = 0; count < 100; count++) enter('busy', 'GET', 0, 0);
   const list = enter('polite', 'GET', 0, 1);
@@ -55,7 +55,7 @@ it('leaves each his oldest one: bodies come through a bad line one after the oth
   expect(refused).toEqual([second]);
 });
 
-it('gives way to the first of each queue: who is behind him has his seats next', () => {
+it('evicts only for a request at the head of its queue', () => {
   for (let count = 0; count < 100; count++) upload('greedy');
   const lists = Array.from({ length: 20 }, () => enter('polite', 'GET', 0, 1));
   const behind = lists.filter((list) => list.queue?.waiting[0] !== list);
@@ -64,7 +64,7 @@ it('gives way to the first of each queue: who is behind him has his seats next',
   expect(refused).toEqual([]);
 });
 
-it('does not give way to himself, nor to who keeps as much', () => {
+it('does not evict for the same client or for one that holds as many seats', () => {
   for (let count = 0; count < 50; count++) for (const name of ['anna', 'otto']) upload(name);
   const more = enter('anna', 'GET', 0, 1);
   expect(more.state).toBe('waiting');

@@ -1,4 +1,4 @@
-// What a request is taken to cost, before anybody has looked at it.
+// Tests the APF work estimator, which computes seats before a request is decoded.
 import { expect, it } from '@jest/globals';
 import { seatsOf } from '../../../../apiserver/http/flow-control/work-estimator.js';
 import { parseRequestInfo } from '../../../../apiserver/http/filters/request-info.js';
@@ -13,7 +13,7 @@ it.each([
   ['watch=1', 1],
   ['watch=1&sendInitialEvents=true', 10],
   ['watch=1&s%65ndInitialEvents=true', 10],
-])('a list of thousands with ?%s takes %i seats, however it is written', (search, seats) => {
+])('a list of thousands of objects with ?%s takes %i seats', (search, seats) => {
   const info = parseRequestInfo('GET', '/api/v1/pods', search);
   const known = { objects: (_: object, max: number) => Math.min(5000, max), watchers: () => 0 };
   expect(seatsOf({ info, search, bodyBytes: 0 }, 100, known)).toBe(seats);

@@ -1,4 +1,4 @@
-// What /metrics says of requests: upstream's labels, each series once, and no more of them than there are kinds.
+// Tests request metrics: upstream labels, no duplicate series and bounded cardinality.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { configmap, configmaps, TestServer } from '../../../support/running-server.js';
 
@@ -12,7 +12,7 @@ afterAll(() => server.stop());
 const lines = async (start: string): Promise<string[]> =>
   (await server.ask('/metrics')).text.split('\n').filter((line) => line.startsWith(start));
 
-it('a request is counted by its code, and timed whatever its code', async () => {
+it('counts requests by status code and times them across codes', async () => {
   await server.post(configmaps, configmap('a'));
   await server.post(configmaps, configmap('a'));
   const labels =
@@ -28,12 +28,12 @@ it('a request is counted by its code, and timed whatever its code', async () => 
   );
 });
 
-it('no series comes twice', async () => {
+it('has no duplicate series', async () => {
   const series = (await lines('apiserver_request')).map((line) => line.replace(/ \S+$/, ''));
   expect(new Set(series).size).toBe(series.length);
 });
 
-it('paths that lead nowhere add nothing', async () => {
+it('does not add a series for each unknown path', async () => {
   await server.ask('/apis/none/v1/things');
   const before = (await lines('apiserver_request')).length;
   await Promise.all(
@@ -41,6 +41,6 @@ it('paths that lead nowhere add nothing', async () => {
       server.ask(`/apis/g${i}/v1/namespaces/n/x"${i}`, { asAdmin: i % 2 === 0 }),
     ),
   );
-  // What was refused for its credentials has a code of its own.
+  // The anonymous requests add one series, because they have a different status code.
   expect((await lines('apiserver_request')).length).toBeLessThanOrEqual(before + 1);
 });

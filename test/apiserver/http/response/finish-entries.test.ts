@@ -1,10 +1,10 @@
-// The first list after a change finishes its entries a few milliseconds at a time, however large they become.
+// The first list after a change serializes its entries in time slices of a few milliseconds.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { finishEntries } from '../../../../apiserver/http/response/list-body.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 
-it('lets others have their turn between large entries', async () => {
+it('yields to the event loop between large entries', async () => {
   const clock = new SteppedClock(0);
   let finished = 0;
   const entry = {
@@ -23,7 +23,7 @@ it('lets others have their turn between large entries', async () => {
   expect(finished).toBe(20);
 });
 
-it('ends at one whose bytes are not kept: it would have to be made once more', () => {
+it('stops at an entry whose bytes are not cached, to avoid serializing it twice', () => {
   const kept = { bytes: new Uint8Array(1) };
   const entries = [kept, { ...kept, isGrown: true }, kept];
   expect(finishEntries({ revision: 1, entries }, new SteppedClock(0))).toBe(false);

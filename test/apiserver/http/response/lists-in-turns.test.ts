@@ -1,4 +1,4 @@
-// Lists that have to be made for whoever asks are begun in turns, however many ask at once.
+// Concurrent lists that are rendered per request start in separate event-loop iterations.
 import { expect, it } from '@jest/globals';
 import {
   render,
@@ -11,7 +11,7 @@ import { kinds } from '../../../support/kinds.js';
 import { SteppedClock } from '../../../support/stepped-clock.js';
 import { turnsUntil } from '../../rest/turns.js';
 
-it('tables of large objects take a turn each', async () => {
+it('each Table of large objects takes its own event-loop iteration', async () => {
   const [resource] = builtInResources(kinds).filter(({ plural }) => plural === 'configmaps');
   const object = { metadata: { name: 'a' }, data: { a: 'x'.repeat(200_000) } };
   const page = { revision: 1, entries: [{ bytes: Buffer.from(JSON.stringify(object)) }] };
@@ -24,10 +24,11 @@ it('tables of large objects take a turn each', async () => {
   const media = { format: 'json', as: 'Table', version: 'v1', pretty: false };
   const tables = Array.from({ length: 20 }, () =>
     render(
-      call as unknown as Call, // as: no more of it is looked at
+      call as unknown as Call, // Safe because render uses only these fields.
       { type: 'list', page },
-      { resource, subresource: undefined, media } as Rendered, // as: there are ConfigMaps
-      {} as RenderParts, // as: neither a watch nor protobuf
+      // Safe because ConfigMaps are a built-in resource.
+      { resource, subresource: undefined, media } as Rendered,
+      {} as RenderParts, // Safe because only watches and protobuf use these dependencies.
     ),
   );
   expect(

@@ -46,7 +46,7 @@ describe('negotiation', () => {
     },
   );
 
-  it('a table of what has none is 406, unless something else is acceptable', () => {
+  it('returns 406 for an unsupported Table unless another type is acceptable', () => {
     expect(negotiate(table, none)).toBeUndefined();
     expect(negotiate(`${table},application/json`, none)).toMatchObject({ as: undefined });
     expect(() => new Negotiator().choose(table, none)).toThrow(
@@ -54,20 +54,20 @@ describe('negotiation', () => {
     );
   });
 
-  it('of what has no protobuf passes it by, but for its metadata', () => {
+  it('skips protobuf for a kind that lacks it, except for partial metadata', () => {
     expect(negotiate(protobuf, none)).toBeUndefined();
     expect(negotiate(`${protobuf}, application/yaml`, none)).toMatchObject({ format: 'yaml' });
     const metadata = `${protobuf};as=PartialObjectMetadataList;v=v1;g=meta.k8s.io`;
     expect(negotiate(`${metadata}, application/json`, none)).toMatchObject({ format: 'protobuf' });
   });
 
-  it('no Accept, or an empty one, is JSON', () => {
+  it('defaults to JSON for a missing or empty Accept header', () => {
     const negotiator = new Negotiator();
     expect(negotiator.choose(undefined, all)).toMatchObject({ format: 'json', as: undefined });
     expect(negotiator.choose('', all)).toMatchObject({ format: 'json', as: undefined });
   });
 
-  it('errors always find a form', () => {
+  it('always finds a format for a Status', () => {
     expect(negotiateStatus('text/html')).toBe('json');
     expect(negotiateStatus('application/yaml')).toBe('yaml');
     expect(negotiateStatus(undefined)).toBe('json');
@@ -77,7 +77,7 @@ describe('negotiation', () => {
     expect(negotiateStatus(`${metadata}, application/yaml`)).toBe('yaml');
   });
 
-  it('remembers a bounded number of headers', () => {
+  it('handles more distinct headers than its cache holds', () => {
     const negotiator = new Negotiator();
     for (let i = 0; i < 2000; i++) {
       expect(negotiator.choose(`application/json;n=${i}`, all).format).toBe('json');

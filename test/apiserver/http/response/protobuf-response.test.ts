@@ -1,4 +1,4 @@
-// Answers in application/vnd.kubernetes.protobuf, over HTTPS: they say what the JSON answers say.
+// Checks over HTTPS that protobuf responses have the same content as JSON responses.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   EncodedEntries,
@@ -22,7 +22,7 @@ afterAll(() => server.stop());
 const ask = (path: string, accept = protobuf): Promise<Answer> =>
   server.ask(path, { headers: { Accept: accept } });
 
-/** Fields of type bytes, by number. */
+/** Returns the length-delimited fields of a message, indexed by field number. */
 function fieldsOf(message: Uint8Array): Uint8Array[][] {
   const found: Uint8Array[][] = [];
   const reader = new WireReader(message);
@@ -34,7 +34,7 @@ function fieldsOf(message: Uint8Array): Uint8Array[][] {
   return found;
 }
 
-/** The items of a list, as objects of their own. */
+/** Decodes the items of a list as standalone objects. */
 function itemsOf({ body }: Answer, kind: string, field = 2): unknown[] {
   const [list = new Uint8Array()] = fieldsOf(body.subarray(4))[2] ?? [];
   return (fieldsOf(list)[field] ?? []).map((message) =>
@@ -42,8 +42,8 @@ function itemsOf({ body }: Answer, kind: string, field = 2): unknown[] {
   );
 }
 
-describe('an answer in protobuf', () => {
-  it('is the object that the JSON answer has', async () => {
+describe('a protobuf response', () => {
+  it('has the same object as the JSON response', async () => {
     await server.post(configmaps, configmap('object', { a: 'ünï' }));
     const answer = await ask(`${configmaps}/object`);
     expect(answer.headers['content-type']).toBe(protobuf);
@@ -63,14 +63,14 @@ describe('an answer in protobuf', () => {
     });
   });
 
-  it('is a list, also one that leaves in pieces, packed when asked', async () => {
+  it('encodes a list that spans several chunks, gzipped on request', async () => {
     const text = 'x'.repeat(20_000);
     for (let i = 0; i < 10; i++) await server.post(configmaps, configmap(`list-${i}`, { text }));
     const answer = await ask(`${configmaps}?limit=500`);
     expect(answer.headers['content-length']).toBe(String(answer.body.length));
     const { json } = await server.ask(configmaps);
     const head = { apiVersion: 'v1', kind: 'ConfigMap' };
-    // as: a list has items
+    // Safe because a list has items.
     const items = (json['items'] as object[]).map((item) => ({ ...head, ...item }));
     expect(itemsOf(answer, 'ConfigMap')).toEqual(items);
     const headers = { Accept: protobuf, 'Accept-Encoding': 'gzip' };
@@ -78,7 +78,7 @@ describe('an answer in protobuf', () => {
     expect(packed.headers).toMatchObject({ 'content-encoding': 'gzip', vary: 'Accept-Encoding' });
   });
 
-  it('is metadata when that is asked for, in the order of fields of its version', async () => {
+  it('encodes PartialObjectMetadataList with the field numbers of the requested version', async () => {
     await server.post(configmaps, configmap('meta', { a: 'b' }));
     const wanted = { metadata: { name: 'meta', namespace: 'default' } };
     const list = itemsOf(await ask(configmaps, metadataOnly), 'PartialObjectMetadata');
@@ -90,9 +90,9 @@ describe('an answer in protobuf', () => {
     expect(itemsOf(old, 'PartialObjectMetadata', 1)).toEqual(list);
   });
 
-  it('of a watch has each event behind its length', async () => {
+  it('to a watch has length-prefixed events', async () => {
     const { json } = await server.ask(configmaps);
-    // as: a list has metadata
+    // Safe because a list has metadata.
     const { resourceVersion } = json['metadata'] as { resourceVersion: string };
     await server.post(configmaps, configmap('watched'));
     const answer = await ask(
@@ -109,7 +109,7 @@ describe('an answer in protobuf', () => {
     expect(decoder.decode(body)).toEqual((await server.ask(`${configmaps}/watched`)).json);
   });
 
-  it('of a large object is made once for all who ask at the same time', async () => {
+  it('for a large object is encoded once for concurrent requests', async () => {
     let timesRead = 0;
     const read: typeof wholeObjects.read = (json) => {
       timesRead++;
@@ -122,13 +122,13 @@ describe('an answer in protobuf', () => {
     expect(timesRead).toBe(1);
   });
 
-  it('is refused for a watch in YAML, which has no end of an event', async () => {
+  it('is offered in the 406 for a YAML watch, which has no event framing', async () => {
     const answer = await ask(`${configmaps}?watch=1`, 'application/yaml');
     expect(answer.code).toBe(406);
     expect(answer.text).toContain(`application/json;stream=watch, ${protobuf};stream=watch`);
   });
 
-  it('is there for discovery', async () => {
+  it('is available for discovery', async () => {
     const answer = await ask('/api/v1');
     const { json } = await server.ask('/api/v1');
     expect(decoder.decode(answer.body)).toMatchObject({ groupVersion: json['groupVersion'] });

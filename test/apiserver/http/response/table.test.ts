@@ -71,7 +71,7 @@ describe('Table', () => {
     });
   });
 
-  it('shows a page of a list with its place in the list', () => {
+  it('includes the pagination metadata of a list', () => {
     const page = {
       revision: 42,
       entries: [bytes(pod('a')), bytes(pod('b'))],
@@ -87,7 +87,7 @@ describe('Table', () => {
     expect(table.rows.map(({ cells }) => cells[0])).toEqual(['a', 'b']);
   });
 
-  it('shows flow schemas in the order in which requests meet them, and too many by name', () => {
+  it('sorts FlowSchemas by matching precedence, unless the list is too large', () => {
     const flowSchema = (name: string, matchingPrecedence: number, note = ''): JsonObject => ({
       metadata: { name, annotations: { note } },
       spec: { matchingPrecedence },
@@ -118,7 +118,7 @@ describe('Table', () => {
     expect(none.rows[0]?.object).toBeNull();
   });
 
-  it('speaks v1beta1 to clients that do', () => {
+  it('supports v1beta1', () => {
     const table = read(tableOfObject(pods, bytes(pod('a')), { ...options, version: 'v1beta1' }));
     expect(table.apiVersion).toBe('meta.k8s.io/v1beta1');
     expect(table.rows[0]?.object?.['apiVersion']).toBe('meta.k8s.io/v1beta1');
@@ -147,7 +147,7 @@ describe('Table', () => {
     expect(line(false)).toMatchObject({ type: 'ADDED', object: { columnDefinitions: null } });
   });
 
-  it('encodes an event once for all watchers of the same form', () => {
+  it('encodes an event once for all watchers of the same format', () => {
     const event = { type: 'ADDED' as const, object: bytes(pod('a')), frames: new Map() };
     expect(tableOfEvent(pods, event, options, false)).toBe(
       tableOfEvent(pods, event, options, false),
@@ -175,7 +175,7 @@ describe('Table', () => {
     expect(Buffer.from(body).toString()).toContain('"generation":9007199254740993');
   });
 
-  it('refuses an unknown includeObject', () => {
+  it('rejects an unknown includeObject', () => {
     expect(parseIncludeObject(null)).toBe('Metadata');
     expect(parseIncludeObject('Object')).toBe('Object');
     expect(() => parseIncludeObject('All')).toThrow('unrecognized includeObject value: "All"');

@@ -1,9 +1,9 @@
-// Waiting for readers that leave: see apiserver/http/response/wait-for-drain.ts.
+// Tests waiting for a response stream to drain or close.
 import { Writable } from 'node:stream';
 import { expect, it } from '@jest/globals';
 import { drained } from '../../../../apiserver/http/response/wait-for-drain.js';
 
-it('is over without an error when the client has gone with one', async () => {
+it('resolves when the client disconnects with an error', async () => {
   const response = new Writable({ write: () => undefined });
   response.on('error', () => undefined);
   response.write('nobody reads this');
@@ -13,7 +13,7 @@ it('is over without an error when the client has gone with one', async () => {
   expect(response.listenerCount('close')).toBe(0);
 });
 
-it('is over when there is room again', async () => {
+it('resolves when the stream drains', async () => {
   let take = (): void => undefined;
   const response = new Writable({
     highWaterMark: 1,

@@ -1,4 +1,4 @@
-// What is written for a client that does not read.
+// Tests backpressure from a client that does not read.
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
@@ -7,19 +7,21 @@ import { writeReply } from '../../../../apiserver/http/response/write-response.j
 import type { Call } from '../../../../apiserver/http/request-context.js';
 import type { OutputLimits } from '../../../../apiserver/http/response/watch-stream.js';
 
-it('a large body waits for its reader in pieces', async () => {
+it('writes a large body in chunks and waits for the client', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const client = connect((server.address() as AddressInfo).port, '127.0.0.1'); // as: it has a port
+  // Safe because the server listens on TCP.
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
   client.pause().write('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
   const asked = await once(server, 'request');
-  const [request, response] = asked as [IncomingMessage, ServerResponse]; // as: the event's
+  // Safe because the request event has these arguments.
+  const [request, response] = asked as [IncomingMessage, ServerResponse];
   const call = { request, response, auditId: '', ticket: undefined, warnings: [] };
   const body = new Uint8Array(64 * 1024 * 1024);
   const written = writeReply(
-    call as unknown as Call, // as: no more of it is looked at
+    call as unknown as Call, // Safe because only these fields are used.
     { type: 'bytes', code: 200, contentType: 'text/plain', body },
-    {} as OutputLimits, // as: those of watches
+    {} as OutputLimits, // Safe because the limits apply only to watches.
   );
   expect(response.writableLength).toBeLessThan(1024 * 1024);
   let length = 0;

@@ -1,4 +1,4 @@
-// What a GET gives as YAML, a create takes back, whatever characters are in it.
+// A YAML response must be accepted as a request body, whatever characters it contains.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -17,14 +17,15 @@ const bytes = (value: JsonObject): Uint8Array => Buffer.from(JSON.stringify(valu
 const throughYaml = (value: JsonObject): JsonObject =>
   decodeBody(yamlOf(bytes(value)), 'application/yaml').value;
 
-/** Whole characters: half surrogate pairs are replaced where bodies are read. */
+/** Excludes surrogates, because the request decoder replaces unpaired ones. */
 const isWhole = (code: number): boolean => code < 0xd800 || code > 0xdfff;
 
 describe('YAML', () => {
-  // Controls, spaces and line ends of Unicode, private use, marks of byte order, what is no character.
+  // Blocks with control characters, Unicode spaces and line breaks, private use, BOMs and
+  // noncharacters.
   const blocks = [0x00, 0x100, 0x1600, 0x2000, 0x3000, 0xd700, 0xe000, 0xfd00, 0xfe00, 0xff00];
 
-  it('carries characters of all sorts, alone and between others, in values and keys', () => {
+  it('round-trips special characters in values and keys', () => {
     for (const from of blocks) {
       const codes = Array.from({ length: 0x100 }, (_, index) => from + index).filter(isWhole);
       const texts = codes.map((code) => String.fromCharCode(code));
@@ -37,7 +38,7 @@ describe('YAML', () => {
     }
   });
 
-  it('carries any object', () => {
+  it('round-trips any object', () => {
     const odd = fc.constantFrom('\x7f', '\x85', '\u2028', '\ufeff', '\ufffe', '\n', ' ', '#', ': ');
     const text = fc.string({ unit: fc.oneof(fc.string({ unit: 'binary', maxLength: 1 }), odd) });
     const { tree } = fc.letrec((tie) => ({
@@ -53,20 +54,20 @@ describe('YAML', () => {
     }));
     fc.assert(
       fc.property(tree, (value) => {
-        const object = { value } as JsonObject; // as: made of JSON
+        const object = { value } as JsonObject; // Safe because the generator produces JSON.
         expect(throughYaml(object)).toEqual(JSON.parse(JSON.stringify(object)));
       }),
       { numRuns: 100 },
     );
   });
 
-  it('escapes what Go would read as something else', () => {
+  it('escapes characters that the Go parser would misread', () => {
     expect(stringifyYaml(['\x7f', '\x85', '\ufffe'])).toBe(
       '- "\\u007f"\n- "\\u0085"\n- "\\ufffe"\n',
     );
   });
 
-  it('takes items with more lines than a call has room for arguments', () => {
+  it('handles items with more lines than the maximum argument count', () => {
     const value = { items: [{ lines: Array.from({ length: 300_000 }, () => 1) }] };
     expect(stringifyYaml(value)).toHaveLength(
       'items:\n- lines:\n'.length + 300_000 * '  - 1\n'.length,
@@ -81,18 +82,21 @@ describe('a long list', () => {
   }));
   const form = { kind: 'AList', apiVersion: 'v1', itemStart: '{"kind":"A"'.length };
 
-  it.each([0, 1, 2_000])('of %i items is written in chunks, as YAML and indented', (count) => {
-    // as: a list's body asks for no more of its entries
-    const page = { entries: entries.slice(0, count), revision: 7 } as unknown as ListPage;
-    const json = Buffer.concat([...listBody(form, page).chunks]);
-    const yaml = [...yamlList(listBody(form, page).chunks, 'items')];
-    expect(Buffer.concat(yaml).equals(yamlOf(json))).toBe(true);
-    const indented = [...indentChunks(listBody(form, page).chunks)];
-    expect(Buffer.concat(indented).equals(indentBytes(json))).toBe(true);
-    for (const chunk of [...yaml, ...indented]) expect(chunk.length).toBeLessThan(chunkMax);
-  });
+  it.each([0, 1, 2_000])(
+    'of %i items is streamed in chunks as YAML and as indented JSON',
+    (count) => {
+      // Safe because listBody reads only the bytes of each entry.
+      const page = { entries: entries.slice(0, count), revision: 7 } as unknown as ListPage;
+      const json = Buffer.concat([...listBody(form, page).chunks]);
+      const yaml = [...yamlList(listBody(form, page).chunks, 'items')];
+      expect(Buffer.concat(yaml).equals(yamlOf(json))).toBe(true);
+      const indented = [...indentChunks(listBody(form, page).chunks)];
+      expect(Buffer.concat(indented).equals(indentBytes(json))).toBe(true);
+      for (const chunk of [...yaml, ...indented]) expect(chunk.length).toBeLessThan(chunkMax);
+    },
+  );
 
-  it('of one long object is indented in parts', () => {
+  it('in a single object is indented in chunks', () => {
     const object = {
       list: Array.from({ length: 20_000 }, (_, index) => ({ index, a: ['{', {}] })),
     };

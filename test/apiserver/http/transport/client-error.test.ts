@@ -1,4 +1,5 @@
-// What is answered on a connection that brought no request. With real clients: test/e2e/broken-requests.test.ts.
+// Tests the response on a connection without a valid request. See test/e2e/broken-requests.test.ts
+// for tests with real clients.
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { expect, it } from '@jest/globals';
@@ -8,7 +9,7 @@ import { ManualClock } from '../../../store/state/manual-clock.js';
 it.each([
   ['HPE_INVALID_METHOD', 'HTTP/1.1 400 Bad Request'],
   ['ERR_HTTP_REQUEST_TIMEOUT', 'HTTP/1.1 408 Request Timeout'],
-  // The client of a busy machine would take it for the answer to what it sends next.
+  // On a busy machine, the client could mistake a response for the reply to its next request.
   ['ERR_TLS_HANDSHAKE_TIMEOUT', ''],
 ])('after %s: %s', (code, answer) => {
   let written = '';
