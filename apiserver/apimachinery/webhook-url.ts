@@ -1,8 +1,9 @@
-// Whether the address of a webhook can be read. Node takes seconds for a host of 100 KB that is not plain ASCII.
+// Checks that a webhook URL parses. Lengths come first, because Node.js takes seconds to parse a
+// 100 KB non-ASCII host.
 
 const lengthMax = 2_048;
 const hostMax = 255 + ':65535'.length;
-/** Node finds a host in other forms, too: these are measured as a whole. */
+/** Node.js also finds hosts in other forms; for those, the host limit applies to the whole URL. */
 const usual = /^https?:\/\/([^/?#\\\s]+)(?:[/?#]|$)/i;
 
 export const isReadableUrl = (text: string): boolean =>

@@ -1,15 +1,15 @@
-// The ways in which a value can be encrypted, each with the bytes that kube-apiserver writes: an etcd with encrypted values can
-// change hands. `key` is where the value lies: with AES-GCM a value moved to another key cannot be read there.
+// The encryption providers. Their formats match kube-apiserver's, so either server can read the
+// other's etcd. `key` is the storage key, which AES-GCM authenticates as additional data.
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 
 export interface Cipher {
   seal(plain: Uint8Array, key: Uint8Array): Uint8Array;
-  /** Throws an Error for what was not sealed with the same secret. */
+  /** Throws an Error if the value was not encrypted with the same secret. */
   open(sealed: Uint8Array, key: Uint8Array): Uint8Array;
 }
 
 export interface CipherKind {
-  /** Of the secret, in bytes. */
+  /** The valid secret lengths, in bytes. */
   readonly lengths: readonly number[];
   readonly make: (secret: Uint8Array) => Promise<Cipher> | Cipher;
 }
@@ -27,9 +27,10 @@ export const cipherKinds: Readonly<Record<CipherName, CipherKind>> = {
 const gcmNonceBytes = 12;
 const gcmTagBytes = 16;
 
-/** Nonce, ciphertext, tag. */
+/** The format is nonce, ciphertext, tag. */
 function aesGcm(secret: Uint8Array): Cipher {
-  const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm'; // as: the lengths above are the three there are
+  // Safe because the only valid lengths are those in `aesLengths`.
+  const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm';
   return {
     seal: (plain, key) => {
       const nonce = randomBytes(gcmNonceBytes);
@@ -52,7 +53,7 @@ function aesGcm(secret: Uint8Array): Cipher {
 const authenticationFailed = 'cipher: message authentication failed';
 const cbcBlockBytes = 16;
 
-/** Initial vector, padded ciphertext. Nothing tells whether it was changed. */
+/** The format is IV, padded ciphertext. It is not authenticated. */
 function aesCbc(secret: Uint8Array): Cipher {
   const algorithm = `aes-${secret.length * 8}-cbc`;
   return {
@@ -72,7 +73,7 @@ function aesCbc(secret: Uint8Array): Cipher {
 
 const boxNonceBytes = 24;
 
-/** Nonce, tag, ciphertext: NaCl's. */
+/** The format is NaCl's: nonce, tag, ciphertext. */
 async function secretbox(secret: Uint8Array): Promise<Cipher> {
   const { xsalsa20poly1305 } = await import('@noble/ciphers/salsa.js');
   return {
@@ -91,7 +92,7 @@ async function secretbox(secret: Uint8Array): Promise<Cipher> {
   };
 }
 
-/** Not from Node's pool: caches keep these bytes, and each would keep a whole slab with them. */
+/** Avoids Node's buffer pool where possible, because a cached slice would retain its whole slab. */
 function whole(
   decipher: ReturnType<typeof createDecipheriv>,
   sealed: Uint8Array,

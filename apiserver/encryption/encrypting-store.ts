@@ -1,5 +1,5 @@
-// SealedStore: the store as the API sees it when values are encrypted at rest. Who reads the store itself, by etcd's API or
-// /inspect, sees what lies there.
+// A store decorator that implements encryption at rest. Clients that read the underlying store,
+// through the etcd API or /inspect, see ciphertext.
 import { largeBytes, laterTurn, shareTurn } from '../../runtime/scheduler/yield.js';
 import { StoreAround } from '../storage/store-decorator.js';
 import type { DecryptingStore } from '../storage/decryption-state.js';
@@ -17,12 +17,17 @@ import type {
   WatchEvent,
   WatchQuery,
 } from '../../store/index.js';
-import { openValue, sealValue, type KeysOfResource, type SealedResource } from './value-transformer.js';
+import {
+  openValue,
+  sealValue,
+  type KeysOfResource,
+  type SealedResource,
+} from './value-transformer.js';
 
 export interface Sealing {
-  /** As configured now: the file may be read again. */
+  /** Returns the current keys, which change when the configuration is reloaded. */
   readonly keys: () => KeysOfResource;
-  /** Undefined for keys that are no objects. */
+  /** Returns undefined for keys that do not hold API objects. */
   readonly resourceOf: (storeKey: string) => SealedResource | undefined;
 }
 
@@ -38,7 +43,7 @@ export class SealedStore extends StoreAround implements DecryptingStore {
     return this.#openRange(await this.store.range(query));
   }
 
-  /** Values are not compared: the same one is another text each time it is encrypted. */
+  /** Value comparisons are not translated, because encryption is not deterministic. */
   override async txn(txn: Txn): Promise<TxnResult> {
     const success = txn.success.map((op) => this.#seal(op));
     const failure = txn.failure.map((op) => this.#seal(op));
@@ -93,12 +98,12 @@ export class SealedStore extends StoreAround implements DecryptingStore {
     return prevKv === undefined ? opened : { ...opened, prevKv: await this.#open(prevKv) };
   }
 
-  /** Where only keys were asked for there is no value. */
+  /** Skips empty values, which keys-only reads return. */
   async #open(kv: KeyValue): Promise<KeyValue> {
     if (kv.value.length === 0) return kv;
     const resource = this.#resourceOf(kv.key);
     if (resource === undefined) return kv;
-    // A thousand values in one answer must not hold everybody up.
+    // Yield so that decrypting a large range does not block the event loop.
     const { length } = kv.value;
     await (shareTurn(length) ?? (length > largeBytes ? laterTurn() : undefined));
     const keysNow = (): ReturnType<KeysOfResource> => this.#sealing.keys()(resource);

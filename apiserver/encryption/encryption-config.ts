@@ -1,5 +1,5 @@
-// --encryption-provider-config: an EncryptionConfiguration, checked as kube-apiserver does and in its words, and the keys that come
-// of it. Key services (kms) are not supported.
+// Parses the EncryptionConfiguration of --encryption-provider-config, with kube-apiserver's
+// validation and messages. KMS providers are not supported.
 import {
   readConfigFile,
   struct,
@@ -37,7 +37,7 @@ const configuration: ConfigKind = {
 const cipherNames: readonly CipherName[] = ['aesgcm', 'aescbc', 'secretbox'];
 const providerNames = [...cipherNames, 'identity', 'kms'];
 
-/** Throws an Error that says what is wrong. */
+/** Returns the keys for each resource. Throws an Error if the configuration is invalid. */
 export async function readEncryptionConfig(source: string): Promise<KeysOfResource> {
   const entries = children(readConfigFile(source, configuration), 'resources');
   const [error] = errorsOf(entries);
@@ -48,7 +48,7 @@ export async function readEncryptionConfig(source: string): Promise<KeysOfResour
       keys: (await Promise.all(children(entry, 'providers').map(keysOf))).flat(),
     })),
   );
-  // What comes first counts.
+  // The first matching entry wins.
   return (resource) =>
     sealed.find(({ names }) => names.some((name) => isMeant(name, resource)))?.keys;
 }
@@ -73,7 +73,7 @@ const atLeastOne = (path: string): FieldError => required(path, `at least one ${
 function providerErrors(provider: JsonObject, path: string): FieldError[] {
   const named = providerNames.filter((name) => isJsonObject(provider[name]));
   const [name, other] = named;
-  // The value is not shown: there are secrets in it.
+  // The value is redacted because it contains secrets.
   if (name === undefined)
     return [
       invalid(

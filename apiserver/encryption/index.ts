@@ -1,3 +1,3 @@
-// What a server with --encryption-provider-config loads.
+// The entry point that is loaded when --encryption-provider-config is set.
 export { readEncryptionConfig } from './encryption-config.js';
 export { SealedStore } from './encrypting-store.js';

@@ -1,5 +1,5 @@
-// Which resources an entry of an EncryptionConfiguration is about: `secrets`, `widgets.example.com`, `*.apps`, `*.` (those without
-// a group), `*.*` (all).
+// Matches and validates the resource patterns of an EncryptionConfiguration: `secrets`,
+// `widgets.example.com`, `*.apps`, `*.` (the core group) and `*.*` (all resources).
 import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { SealedResource } from './value-transformer.js';
 
@@ -8,7 +8,7 @@ interface Pattern {
   readonly group: string;
 }
 
-/** Without a dot it has no group. */
+/** A name without a dot is in the core group. */
 function patternOf(name: string): Pattern {
   const dot = name.indexOf('.');
   return dot < 0
@@ -26,7 +26,7 @@ type Rule = readonly [isWrong: (pattern: Pattern, name: string) => boolean, mess
 
 const withoutApi = ['apiserveripinfo', 'serviceipallocations', 'servicenodeportallocations'];
 
-/** The first that holds is told. */
+/** Only the first violated rule is reported. */
 const rules: readonly Rule[] = [
   [
     (_pattern, name) => name === '*',

@@ -1,11 +1,11 @@
-// Sealing: what lies in the store instead of an object's bytes, by resource. The first key of a resource's list writes, all of
-// them read; what another than the first had written is dated: an update that changes nothing writes it anew.
+// Encrypts and decrypts stored values. A resource's first key is used for writes, and all of its
+// keys for reads. A value written with another key is stale, so even a no-op update rewrites it.
 import { isEncrypted, noteDated, noteUnread } from '../storage/decryption-state.js';
 import type { Cipher } from './ciphers.js';
 
-/** `cipher` undefined: the bytes as they are. */
+/** One provider key. `cipher` is undefined for the identity provider. */
 export interface SealingKey {
-  /** Before the value, e.g. `k8s:enc:aesgcm:v1:key1:`. */
+  /** The prefix of stored values, such as `k8s:enc:aesgcm:v1:key1:`. */
   readonly prefix: Uint8Array;
   readonly cipher: Cipher | undefined;
 }
@@ -15,10 +15,10 @@ export interface SealedResource {
   readonly plural: string;
 }
 
-/** The keys for a resource, in their order; undefined: its objects are not encrypted. */
+/** Returns a resource's keys in order, or undefined if the resource is not encrypted. */
 export type KeysOfResource = (resource: SealedResource) => readonly SealingKey[] | undefined;
 
-/** Where nothing is configured, as kube-apiserver. */
+/** The identity provider, which kube-apiserver also uses when nothing is configured. */
 const plainKeys: readonly SealingKey[] = [{ prefix: new Uint8Array(), cipher: undefined }];
 
 export function sealValue(
@@ -32,8 +32,8 @@ export function sealValue(
 }
 
 /**
- * What cannot be read comes back as it is, with a note why. It may lie in memory for long: who asks for it once `keysNow` are
- * others has it tried with them.
+ * Decrypts a value. On failure it returns the ciphertext, marked with the reason. That value may
+ * stay cached, so decryption is retried when it is read after `currentKeys` has changed.
  */
 export function openValue(
   keys: readonly SealingKey[] | undefined,
@@ -43,17 +43,17 @@ export function openValue(
 ): Uint8Array {
   const why: string[] = [];
   for (const [at, { prefix, cipher }] of (keys ?? plainKeys).entries()) {
-    // Another may have encrypted it.
+    // The identity provider must not accept a value that another provider encrypted.
     if (cipher === undefined && isEncrypted(value)) continue;
     if (!Buffer.from(prefix).equals(value.subarray(0, prefix.length))) continue;
     try {
       if (at === 0 && cipher === undefined) return value;
-      // A view of its own to note it by: the store holds the other.
+      // Marks are attached by identity, so use a new view rather than the store's own array.
       const plain = cipher?.open(value.subarray(prefix.length), storeKey) ?? value.subarray();
       if (at > 0) noteDated(plain);
       return plain;
     } catch (error) {
-      // Another key of the same name may follow.
+      // A later key may have the same name.
       why.push(error instanceof Error ? error.message : String(error));
     }
   }
@@ -68,7 +68,7 @@ export function openValue(
   return unread;
 }
 
-/** In kube-apiserver's words: people search for them. */
+/** Returns kube-apiserver's message, which operators search for. */
 function whyNoKey(keys: readonly SealingKey[] | undefined, value: Uint8Array): string {
   if (keys === undefined) return 'identity transformer tried to read encrypted data';
   const provider = providerOf(value);

@@ -1,5 +1,5 @@
-// SubjectAccessReview, and its forms for oneself and for one namespace: may this user do that? What is wrong with the question is told
-// at once; its selectors are passed on to whoever looks at them.
+// Implements SubjectAccessReview, SelfSubjectAccessReview and LocalSubjectAccessReview: validates
+// the spec and passes its attributes and selectors to the authorizer.
 import type { Attributes } from '../auth/authorization/authorizer.js';
 import type { Selection } from '../auth/authorization/request-selectors.js';
 import { child, children, isSet, text, texts } from '../kinds/validation/field-accessors.js';
@@ -13,7 +13,10 @@ import {
 import { parseFieldSelector } from '../apimachinery/selectors/field-selector.js';
 import { ownValue } from '../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject } from '../apimachinery/kube-object.js';
-import { parseRequirements, type LabelOperator } from '../apimachinery/selectors/label-selector-parser.js';
+import {
+  parseRequirements,
+  type LabelOperator,
+} from '../apimachinery/selectors/label-selector-parser.js';
 import { validateRequirement } from '../apimachinery/selectors/label-selector.js';
 import { askerOf, type UserInfo } from '../apimachinery/user-info.js';
 import type { RestCall } from './rest-request.js';
@@ -37,7 +40,7 @@ export async function reviewAccess(
   ];
   if (errors.length > 0) throw invalidObject({ group, kind: '' }, '', errors);
   const { attributes, unread } = questionOf(spec, isOwn ? call.user : subjectOf(spec));
-  // Many questions about somebody must not hold up his own.
+  // Queue under the requester, so that many reviews of a user do not delay that user's requests.
   const asker = askerOf(call.user);
   const decision = await rest.authorizer.authorize({ ...attributes, asker, waiter: call });
   const error = [decision.error ?? '', ...unread].filter((each) => each !== '').join('; ');
@@ -49,7 +52,7 @@ export async function reviewAccess(
   };
 }
 
-/** A question has no name: whoever gives it one takes it for an object that is kept. */
+/** Reviews are not persisted, so their metadata must be empty. */
 function metadataErrors(metadata: JsonObject, isLocal: boolean): FieldError[] {
   const allowed = isLocal ? ['managedFields', 'namespace'] : ['managedFields'];
   const isEmpty = Object.keys(metadata).every(
@@ -80,7 +83,7 @@ function formErrors(spec: JsonObject, isOwn: boolean): FieldError[] {
   return errors;
 }
 
-/** Nobody has so many groups and extra facts, and each is looked at. */
+/** Bounds the work per review. No real user has this many groups and extra values. */
 const factsMax = 10_000;
 
 const factsIn = (spec: JsonObject): number =>
@@ -89,7 +92,7 @@ const factsIn = (spec: JsonObject): number =>
     -1,
   );
 
-/** With their values. Nobody lists by so many, and each is looked at. */
+/** Bounds the work per selector, counting requirements and their values. */
 const requirementsMax = 1_000;
 
 function selectorErrors(selector: JsonObject | undefined, field: string): FieldError[] {
@@ -113,7 +116,7 @@ function selectorErrors(selector: JsonObject | undefined, field: string): FieldE
   return errors;
 }
 
-/** Operators that nobody knows may come from newer clients. A field's name and value have no form. */
+/** Unknown operators are allowed, for newer clients. Field keys and values have no format. */
 function requirementErrors(requirement: JsonObject, field: string, at: string): FieldError[] {
   const errors = validateRequirement(requirement, at).filter(
     (each) => each.field !== `${at}.operator`,
@@ -138,7 +141,7 @@ function localErrors({ namespace = '' }: RestCall, spec: JsonObject): FieldError
   return errors;
 }
 
-/** As kube-apiserver prints it. */
+/** Formats the attributes as kube-apiserver prints them. */
 const shownPath = (path: JsonObject): JsonObject => ({
   Path: text(path, 'path'),
   Verb: text(path, 'verb'),
@@ -153,13 +156,14 @@ function subjectOf(spec: JsonObject): UserInfo {
     name: text(spec, 'user'),
     uid: text(spec, 'uid'),
     groups: texts(spec, 'groups'),
-    extra: Object.fromEntries(extra) as UserInfo['extra'], // as: made of such pairs
+    // Safe because each entry pairs a key with a string array.
+    extra: Object.fromEntries(extra) as UserInfo['extra'],
   };
 }
 
 interface Question {
   readonly attributes: Attributes;
-  /** What of the selectors could not be read: the question is then about more than was meant. */
+  /** Errors for unparsable selectors. They are ignored, which makes the review broader. */
   readonly unread: readonly string[];
 }
 
@@ -212,7 +216,7 @@ const readFields = (raw: string): Selection['fields'] => parseFieldSelector(raw)
 
 const fieldOperators: Readonly<Record<string, '=' | '!='>> = { In: '=', NotIn: '!=' };
 
-/** A field is compared with one value. */
+/** A field requirement must have exactly one value. */
 function fieldsOf(requirement: JsonObject): Selection['fields'][number] | undefined {
   const operator = ownValue(fieldOperators, text(requirement, 'operator'));
   const [value, ...others] = texts(requirement, 'values');

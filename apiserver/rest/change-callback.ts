@@ -1,11 +1,12 @@
-// What the function given to `change` has made of an object: it changes the one it gets, or returns another in its place.
+// Interprets the result of a `change` callback, which mutates its argument or returns a new object.
 import { isDeepStrictEqual } from 'node:util';
 import { badRequest } from '../apimachinery/api-error.js';
 import type { Stored } from '../apimachinery/local-client-types.js';
 
 /**
- * `before`: the object once more, as it was. Functions return all kinds of things by the way, as `({ data }) => (data.a = '1')`
- * does: what counts is an object of the same kind.
+ * Returns the object to write. `before` returns a fresh copy of the original. Callbacks such as `({
+ * data }) => (data.a = '1')` return incidental values, so only an object of the same kind counts as
+ * a replacement.
  */
 export function changedObject<T>(
   object: Stored<T>,
@@ -13,9 +14,10 @@ export function changedObject<T>(
   before: () => Stored<T>,
 ): object {
   if (typeof returned !== 'object' || returned === null || returned === object) return object;
-  const { apiVersion, kind, metadata } = returned as Partial<Stored<object>>; // as: whatever it has
+  // Safe because every field is optional and is checked below.
+  const { apiVersion, kind, metadata } = returned as Partial<Stored<object>>;
   if (apiVersion === object.apiVersion && kind === object.kind) {
-    // Without it a change of somebody else would be lost.
+    // Keep the resourceVersion, or a concurrent update would be overwritten.
     const { resourceVersion } = before().metadata;
     return { ...returned, metadata: { resourceVersion, ...metadata } };
   }

@@ -1,6 +1,11 @@
-// DeleteOptions, from the body if there is one, else from the query, as upstream reads them.
+// Parses DeleteOptions from the body if there is one, otherwise from the query, as upstream does.
 import { badRequest } from '../apimachinery/api-error.js';
-import { invalid, invalidObject, notSupported, type FieldError } from '../apimachinery/validation/field-error.js';
+import {
+  invalid,
+  invalidObject,
+  notSupported,
+  type FieldError,
+} from '../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { dryRunErrors, readBoolean, readInteger } from './query-options.js';
 import { decodeCall } from './read-body.js';
@@ -12,7 +17,7 @@ export interface DeleteOptions {
   readonly isDryRun: boolean;
   readonly gracePeriodSeconds: number | undefined;
   readonly propagation: Propagation | undefined;
-  /** The old spelling of Orphan/Background; changes the reply's code. */
+  /** The deprecated form of Orphan and Background. It also affects the response code. */
   readonly orphanDependents: boolean | undefined;
   readonly uid: string | undefined;
   readonly resourceVersion: string | undefined;
@@ -34,7 +39,7 @@ export async function deleteOptions(call: RestCall): Promise<DeleteOptions> {
   }
   errors.push(...dryRunErrors(raw.dryRun));
   if (raw.gracePeriodSeconds !== undefined && raw.gracePeriodSeconds < 0) {
-    // Upstream takes a negative period for "as fast as is safe": one second.
+    // Upstream treats a negative grace period as one second.
     raw.gracePeriodSeconds = 1;
   }
   if (errors.length > 0) {
@@ -43,14 +48,15 @@ export async function deleteOptions(call: RestCall): Promise<DeleteOptions> {
   return {
     isDryRun: raw.dryRun.length > 0,
     gracePeriodSeconds: raw.gracePeriodSeconds,
-    propagation: propagationPolicy as Propagation | undefined, // as: checked above
+    // Safe because the value was validated above.
+    propagation: propagationPolicy as Propagation | undefined,
     orphanDependents,
     uid: raw.uid,
     resourceVersion: raw.resourceVersion,
   };
 }
 
-/** As an object of meta.k8s.io, which admission is shown. */
+/** Returns the meta.k8s.io DeleteOptions object that admission receives. */
 export function shownOptions({
   isDryRun,
   gracePeriodSeconds,
@@ -101,7 +107,7 @@ async function fromBody(call: RestCall): Promise<RawOptions> {
       `${kind} cannot be handled as a DeleteOptions: decoded object cannot be converted to DeleteOptions`,
     );
   }
-  // As kube-apiserver writes them down: readers of the log tell them from the object by these very words.
+  // Use kube-apiserver's kind and apiVersion, by which audit log consumers recognize the options.
   call.noteBody?.({ ...value, kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/__internal' });
   const grace = member(value, 'gracePeriodSeconds', isInteger, 'int64');
   const preconditions = member(value, 'preconditions', isJsonObject, 'object');
@@ -134,7 +140,7 @@ const isString = (value: Json): value is string => typeof value === 'string';
 const isBoolean = (value: Json): value is boolean => typeof value === 'boolean';
 const isInteger = (value: Json): value is number | bigint =>
   typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value);
-/** As in the query: what is beyond 2^53 means no less by being that. */
+/** Clamps to the safe integer range, as query parameters are. */
 const nearest = (value: number | bigint): number =>
   Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER));
 const isStringArray = (value: Json): value is string[] =>

@@ -1,5 +1,5 @@
-// Objects that an earlier version has written may lie in the store as none would be written now: with texts that are empty, without a
-// default. Who sends one back has it as it would be written, and has changed nothing by that.
+// Objects stored by an earlier version may have empty strings or lack defaults. Decoding normalizes
+// them when a client sends them back, and validation must not treat that as a change.
 import { ApiError } from '../apimachinery/api-error.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';
 import { cloneJson } from '../apimachinery/json/json.js';
@@ -8,7 +8,7 @@ import { readObjectInSteps } from '../schema/read-object.js';
 import { ownKind } from './read-body.js';
 import type { WriteCall } from './rest-deps.js';
 
-/** What `judge` finds wrong with an update of `old`, or of what that is now: whoever breaks no rule pays for one look only. */
+/** Validates an update against `old` and, only if that fails, against its normalized form. */
 export async function judgedFairly(
   write: WriteCall,
   old: KubeObject,
@@ -23,7 +23,7 @@ export async function judgedFairly(
   return left.length < errors.length ? left : errors;
 }
 
-/** Undefined: it does not fit its type any more. */
+/** Returns undefined if the stored object no longer fits its type. */
 async function asWrittenNow(
   { rest, resource, turns }: WriteCall,
   old: KubeObject,

@@ -1,4 +1,5 @@
-// What a call of the local client is about: the row of the catalog, and the place. Those who call may write JavaScript.
+// Resolves a local client call to a resource, namespace and name. Arguments are checked at run
+// time, because callers may use plain JavaScript.
 import { inspect } from 'node:util';
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
 import { parseApiVersion } from '../apimachinery/kube-object.js';
@@ -15,7 +16,7 @@ export interface Target {
 
 type Named = { readonly [Field in keyof KindRef]?: KindRef[Field] | undefined };
 
-/** One object, which may have no name yet. */
+/** Resolves a single object, which may not have a name yet. */
 export function targetOf(catalog: Catalog, ref: ObjectRef): Target {
   const target = targetIn(catalog, ref);
   const { name, namespace = 'default' } = isNamed(ref) ? ref : (ref.metadata ?? {});
@@ -26,7 +27,7 @@ export function targetOf(catalog: Catalog, ref: ObjectRef): Target {
   };
 }
 
-/** All objects of a kind, in its namespace. Without one in that which is meant then; undefined: in all. */
+/** Resolves a collection. Without a namespace or `defaultNamespace`, it spans all namespaces. */
 export function targetIn(catalog: Catalog, ref: Named, otherwise?: string): Target {
   const given: unknown = ref;
   if (typeof given !== 'object' || given === null) throw unfit(given);

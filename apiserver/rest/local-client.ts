@@ -1,5 +1,5 @@
-// The local client: a RestCall made of values, through authorization and the same verbs as every request. Its promises
-// are told in apiserver/apimachinery/local-client-types.ts. Read next: rest-handler.ts.
+// Implements LocalClient. Each call goes through the same authorization and verb handlers as an
+// HTTP request. The contract is documented in apimachinery/local-client-types.ts.
 import { demand } from '../auth/authorization/authorizer.js';
 import { nameSelected, selectionOf } from '../auth/authorization/request-selectors.js';
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
@@ -41,11 +41,11 @@ import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js
 import { mediaTypes, type PatchType } from './verbs/patch.js';
 
 export interface ClientOptions {
-  /** Who owns the fields it sets, unless a call says otherwise. Default: the user. */
+  /** The default field manager. Defaults to the user name. */
   readonly manager?: string;
-  /** What all its writes rest on, or bring along. */
+  /** Preconditions and extra operations that are added to every write. */
   readonly guards?: RestCall['guards'];
-  /** Gets every warning, beside who has made the call. */
+  /** Receives every warning, in addition to the call's own `onWarning`. */
   readonly tellWarning?: (text: string) => void;
 }
 
@@ -57,7 +57,7 @@ export const localClient = (
 
 interface Sent {
   readonly options: CallOptions;
-  /** Beside those in `options`. */
+  /** Query parameters in addition to those in `options`. */
   readonly parameters?: Readonly<Record<string, unknown>>;
   readonly value?: Json;
   readonly valueBytes?: number;
@@ -65,9 +65,10 @@ interface Sent {
   readonly isInTurn?: boolean;
 }
 
-/** A list has them among its options, a deletion of many beside them. */
+/** A list passes its selectors in `options`, and deleteCollection in `parameters`. */
 const selectorsOf = ({ options, parameters }: Sent): Selectors =>
-  ({ ...options, ...parameters }) as Selectors; // as: what the client's methods put there
+  // Safe because the client's methods only put strings in these fields.
+  ({ ...options, ...parameters }) as Selectors;
 
 class Client implements LocalClient {
   readonly #rest: RestDeps;
@@ -167,7 +168,9 @@ class Client implements LocalClient {
     });
   }
 
-  /** What a change waits for may be another write of the same object, which must not wait for this one for ever. */
+  /**
+   * Releases the lock after a timeout, because the callback may await a write to the same object.
+   */
   async #inTime(changing: unknown, turn: Turn): Promise<unknown> {
     if (!isAwaited(changing)) return changing;
     const cancel = this.#rest.clock.after(turnMaxMs, () => {
@@ -238,12 +241,13 @@ class Client implements LocalClient {
 
   async #object<T>(verb: Verb, target: Target, sent: Sent): Promise<T> {
     const reply = await this.#ask(verb, target, sent);
-    if (reply.type === 'status') return toJson(reply.status) as T; // as: who asks knows what is answered
+    // Safe because the caller chooses T to match the response.
+    if (reply.type === 'status') return toJson(reply.status) as T;
     return readOf(entryOf(verb, reply));
   }
 
   async #ask(verb: Verb, target: Target, sent: Sent): Promise<RestReply> {
-    // A watch ends quietly.
+    // An aborted watch ends without an error.
     if (verb !== 'watch') sent.options.signal?.throwIfAborted();
     const { resource, namespace = '', name = '', subresource = '' } = target;
     if (name === '' && ofOne.has(verb)) throw badRequest('resource name may not be empty');
@@ -314,19 +318,19 @@ async function readOf<T>({ bytes }: ReplyEntry): Promise<T> {
   return object;
 }
 
-/** Promises of other libraries and of other realms are no `Promise` here. */
+/** Detects thenables, since promises of other libraries and realms are not `Promise` instances. */
 const isAwaited = (value: unknown): value is PromiseLike<unknown> =>
   typeof value === 'object' && value !== null && 'then' in value;
 
 const reads: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
 
-/** Over HTTPS the path without a name is another one. */
+/** The verbs that require a name. Over HTTP, an empty name would address the collection. */
 const ofOne: ReadonlySet<Verb> = new Set(['get', 'update', 'patch', 'delete']);
 
-/** So long a change that waits keeps its turn. */
+/** How long an async `change` callback may hold the object's lock. */
 const turnMaxMs = 20;
 
-/** Of a change, before others are too fast for it. */
+/** The number of attempts after which `change` gives up on conflicts. */
 const triesMax = 100;
 
 const neverAborted = new AbortController().signal;
@@ -337,7 +341,7 @@ const noQuery = new URLSearchParams();
 const isDryRun = (option: unknown): boolean =>
   option === true || option === 'All' || (Array.isArray(option) && option.includes('All'));
 
-/** The options by their names in the API. */
+/** Converts options to query parameters. */
 function queryOf({ dryRun, ...others }: Readonly<Record<string, unknown>>): URLSearchParams {
   const given = Object.entries(isDryRun(dryRun) ? { ...others, dryRun: 'All' } : others)
     .filter(([, value]) => value !== undefined)
@@ -345,7 +349,7 @@ function queryOf({ dryRun, ...others }: Readonly<Record<string, unknown>>): URLS
   return given.length === 0 ? noQuery : new URLSearchParams(given);
 }
 
-/** A DeleteOptions object is what its fields are sent in. */
+/** Sends the options in the body, as a DeleteOptions object. */
 function deletion({ signal, onWarning, dryRun, preconditions, ...options }: DeleteOptions): Sent {
   const isDry = isDryRun(dryRun) ? { dryRun: ['All'] } : {};
   return {
@@ -354,7 +358,7 @@ function deletion({ signal, onWarning, dryRun, preconditions, ...options }: Dele
   };
 }
 
-/** The caller's object stays the caller's. */
+/** Returns a JSON copy, so that the caller's object is never mutated or retained. */
 function valueOf(given: object): Json {
   try {
     return toJson(given);

@@ -1,4 +1,5 @@
-// A watch as a loop: some of the events are kept until the loop asks for them, the rest waits in the history.
+// Exposes a watch as an async iterator. A bounded number of events is buffered, and the rest stay
+// in the watch cache's history until the consumer catches up.
 import { setMaxListeners } from 'node:events';
 import { ApiError, type Status } from '../apimachinery/api-error.js';
 import { parseOwnJson } from '../apimachinery/json/json.js';
@@ -7,11 +8,15 @@ import type { Stop, WatchFrameEvent, WatchSink } from '../storage/cache/watch-ca
 
 const decoder = new TextDecoder();
 
-/** The caller's own copy of finished bytes. */
+/** Parses a serialized object into a copy that the caller owns. */
 export const objectOf = <T>({ bytes }: { readonly bytes: Uint8Array }): Stored<T> =>
-  parseOwnJson(decoder.decode(bytes)) as unknown as Stored<T>; // as: finished bytes are an object's
+  // Safe because the bytes are a serialized object.
+  parseOwnJson(decoder.decode(bytes)) as unknown as Stored<T>;
 
-/** Ends with the signal, quietly, or when the server ends the watch. Throws ApiError when it cannot go on. */
+/**
+ * Ends normally when the signal aborts or the server closes the watch.
+ * @throws ApiError if the watch cannot continue.
+ */
 export async function* follow<T>(
   start: (sink: WatchSink) => Stop,
   signal: AbortSignal | undefined,
@@ -21,7 +26,7 @@ export async function* follow<T>(
     queue.end();
   };
   if (signal?.aborted === true) return;
-  // All watches of a program may end with one signal.
+  // Many watches may share one signal.
   if (signal) setMaxListeners(0, signal);
   signal?.addEventListener('abort', end, { once: true });
   const stop = start(queue);
@@ -39,12 +44,13 @@ export async function* follow<T>(
 }
 
 function failureOf({ object: { bytes } }: WatchFrameEvent): ApiError {
-  const status = JSON.parse(decoder.decode(bytes)) as Status; // as: what an ERROR carries
+  // Safe because an ERROR event carries a Status.
+  const status = JSON.parse(decoder.decode(bytes)) as Status;
   const { code = 500, reason = '', message = '', details } = status;
   return new ApiError(code, reason, message, details === undefined ? {} : { details });
 }
 
-/** While this waits no more is taken. */
+/** The queue applies backpressure at these limits. */
 const waitingMax = 1_000;
 const waitingBytesMax = 1024 * 1024;
 
@@ -78,14 +84,14 @@ class EventQueue implements WatchSink {
     this.#ready();
   }
 
-  /** Undefined: no more will come. */
+  /** Returns undefined once the watch has ended. */
   async next(): Promise<WatchFrameEvent | undefined> {
     for (;;) {
       const event = this.#waiting[this.#at];
       if (event !== undefined) {
         this.#at += 1;
         this.#waitingBytes -= event.object.bytes.length;
-        // Who is always a little behind never comes to the end; a copy at each half costs little.
+        // A consumer that always lags never drains the queue, so compact it when half is consumed.
         if (this.#at > waitingMax && this.#at * 2 > this.#waiting.length) this.#forgetRead();
         return event;
       }

@@ -1,5 +1,5 @@
-// managedFields of writes that are not apply: who changed what, by the kind's schema. `status` is not the main
-// endpoint's to set, so nobody becomes its owner there.
+// Updates managedFields for writes other than apply. The main endpoint cannot set `status`, so it
+// never takes ownership of it.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Steps } from '../apimachinery/incremental.js';
 import { recordUpdate, type UpdateInput } from '../patch/managed-fields/apply.js';
@@ -18,20 +18,20 @@ export function recordWrite(
     updated,
     type: typeOf(resource.schema, rest.types),
     manager,
-    now: call.subresource === 'scale' ? undefined : now, // as scale-fields.ts has it
+    now: call.subresource === 'scale' ? undefined : now, // Scale writes record no time.
     apiVersions: resource.apiVersions,
     ...ownableFields(write),
   });
 }
 
-/** Of what an apply is compared with: the owners of a Scale are told in its own version. */
+/** The API versions that managers may use. The managers of a Scale use the Scale's version. */
 export const versionsOfOwners = ({ call, resource }: WriteCall): UpdateInput['apiVersions'] =>
   call.subresource === 'scale' ? undefined : resource.apiVersions;
 
 const statusAlone: readonly string[] = ['status'];
 const specAndStatus: readonly string[] = ['spec', 'status'];
 
-/** What this endpoint may own. */
+/** Returns the fields that a write to this endpoint may own. */
 export function ownableFields({
   rest,
   call: { subresource },

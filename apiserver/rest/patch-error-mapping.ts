@@ -1,9 +1,9 @@
-// What the patch functions throw, as this server answers it.
+// Maps errors from the patch functions to API responses.
 import { ApiError, badRequest } from '../apimachinery/api-error.js';
 
 /**
- * The real server does not classify some misfits of a patch and lets them out as 500 without a reason. What a
- * caller sends is never our failure: the same words, as a 400.
+ * kube-apiserver returns some invalid patches as 500 without a reason. They are client errors, so
+ * this returns the same message as a 400.
  */
 export async function callersFault<T>(patching: () => Promise<T> | T): Promise<T> {
   try {

@@ -1,4 +1,4 @@
-// What a patch has made, read as an object. What is wrong with it is the patch's fault: 422 on the field `patch`, as upstream has it.
+// Decodes the result of a patch. As in upstream, errors are a 422 on the field `patch`.
 import { ApiError } from '../apimachinery/api-error.js';
 import { invalid, invalidObject } from '../apimachinery/validation/field-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
@@ -6,9 +6,9 @@ import type { Json, JsonObject, KubeObject } from '../apimachinery/kube-object.j
 import { shownOf } from '../apimachinery/redacted.js';
 import { goValue } from '../patch/managed-fields/go-format.js';
 
-/** A strategic merge is told of by its patch, the others by what they have made. */
+/** Errors quote the patch for a strategic merge, and the result for other patch types. */
 export interface Patched {
-  /** What there was before. */
+  /** The object before the patch. */
   readonly target: JsonObject;
   readonly isStrategic: boolean;
   readonly patch: Json;

@@ -1,5 +1,5 @@
-// Query parameters of every verb, read and checked once: what upstream's ListOptions, CreateOptions,
-// UpdateOptions, PatchOptions and their validation do. A bad value is 400 (cannot be read) or 422 (not allowed).
+// Parses and validates the query parameters of upstream's ListOptions, CreateOptions, UpdateOptions
+// and PatchOptions. An unparsable value is a 400 and an invalid one a 422.
 import { badRequest, type ApiError } from '../apimachinery/api-error.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import {
@@ -71,12 +71,13 @@ export function writeParameters(
   return {
     isDryRun: query.has('dryRun'),
     fieldManager,
-    fieldValidation: fieldValidation === '' ? 'Warn' : (fieldValidation as FieldValidation), // as: checked above
+    // Safe because the value was validated above.
+    fieldValidation: fieldValidation === '' ? 'Warn' : (fieldValidation as FieldValidation),
     force: force ?? false,
   };
 }
 
-/** As an object of meta.k8s.io, which admission is shown. */
+/** Returns the meta.k8s.io options object that admission receives. */
 export function optionsOf(kind: string, query: URLSearchParams): JsonObject {
   const given = (name: string): JsonObject => (query.get(name) ? { [name]: query.get(name) } : {});
   const dryRun = query.getAll('dryRun');
@@ -129,7 +130,8 @@ export function listParameters(query: URLSearchParams, isWatch: boolean): ListPa
     labelSelector: query.get('labelSelector') ?? '',
     fieldSelector: query.get('fieldSelector') ?? '',
     resourceVersion: query.get('resourceVersion') ?? '',
-    resourceVersionMatch: (query.get('resourceVersionMatch') ?? '') as '', // as: checked below
+    // Safe because the value is validated below.
+    resourceVersionMatch: (query.get('resourceVersionMatch') ?? '') as '',
     limit: readInteger(query, 'limit') ?? 0,
     continueToken: query.get('continue') ?? '',
     timeoutSeconds: readInteger(query, 'timeoutSeconds'),
@@ -205,7 +207,7 @@ export function parseResourceVersion(text: string): number {
       `resourceVersion: Invalid value: ${value}: strconv.ParseUint: parsing ${value}: invalid syntax`,
     );
   }
-  // Beyond 2^53 every answer is the same: too far in the future.
+  // Clamping is harmless, because any revision beyond 2^53 is too far in the future.
   return Math.min(Number(text), Number.MAX_SAFE_INTEGER);
 }
 
@@ -216,7 +218,7 @@ export function readBoolean(query: URLSearchParams, name: string): boolean | und
   return text !== '0' && text.toLowerCase() !== 'false';
 }
 
-/** Of 64 bits; what is beyond 2^53 means no less by being that. */
+/** Parses an int64 and clamps it to the safe integer range. */
 export function readInteger(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;

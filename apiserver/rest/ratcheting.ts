@@ -1,12 +1,12 @@
-// Ratcheting: which violations of an updated object count. Those of a built-in kind that were there before and that Kubernetes lets stay
-// do not (apiserver/kinds/validation/ratcheting.ts), nor does what this endpoint cannot change. Custom resources: custom/.
+// Validation ratcheting for built-in kinds. An update ignores existing errors that Kubernetes
+// tolerates (see kinds/validation/ratcheting.ts) and errors in fields the endpoint cannot change.
 import { violationsMax, type FieldError } from '../apimachinery/validation/field-error.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type KubeObject } from '../apimachinery/kube-object.js';
 import { leaving, ratchetsOf, type Ratchet } from '../kinds/validation/ratcheting.js';
 import type { WriteCall } from './rest-deps.js';
 
-/** Finds all violations of an object: only the old one of an update that violates something is looked at. */
+/** Validates an object. It is called on the old object only if the update has errors. */
 export type FindErrors = (object: KubeObject) => readonly FieldError[];
 
 export class Ratcheting {
@@ -14,7 +14,7 @@ export class Ratcheting {
   readonly #next: KubeObject;
   readonly #old: KubeObject;
   readonly #find: FindErrors;
-  /** Whether they are as they were. */
+  /** Caches, by field path, whether the field is unchanged. */
   readonly #parts = new Map<string, boolean>();
   readonly #sorts = new Map<Ratchet, Map<string, number>>();
   #before: readonly FieldError[] | undefined;
@@ -26,13 +26,13 @@ export class Ratcheting {
     this.#find = find;
   }
 
-  /** Those that count. */
+  /** Returns the errors that are not ratcheted. */
   async settle(errors: readonly FieldError[]): Promise<readonly FieldError[]> {
     const { resource, call, turns } = this.#write;
     if (errors.length === 0 || resource.isCustom === true) return errors;
-    // Nobody has looked behind these.
+    // The list was truncated, so further errors may be unreported.
     if (errors.length >= violationsMax) return errors;
-    // A subresource may refuse an object for what it is (a static Pod is not resized): that is no old fault.
+    // Subresource errors, such as resizing a static Pod, also apply to terminating objects.
     const isLeaving =
       call.subresource === undefined && this.#old.metadata.deletionTimestamp !== undefined;
     const ratchets = [...ratchetsOf(resource.kind), ...(isLeaving ? [leaving] : [])];
@@ -49,7 +49,7 @@ export class Ratcheting {
     return counted;
   }
 
-  /** The main endpoint keeps the status as it is, /status all else. */
+  /** The main endpoint cannot change the status, and /status cannot change the spec. */
   #isElsewhere({ field }: FieldError): boolean {
     const { call, resource } = this.#write;
     const isInStatus = /^status\b/.test(field);
@@ -73,7 +73,7 @@ export class Ratcheting {
     return isSame;
   }
 
-  /** What a ratchet lets stay, and how often it was there: there may be a thousand of each. */
+  /** Counts the old object's errors per key. Cached, because both objects may have 1,000 errors. */
   #knownTo(ratchet: Ratchet): Map<string, number> {
     const known = this.#sorts.get(ratchet);
     if (known !== undefined) return known;
@@ -89,13 +89,13 @@ export class Ratcheting {
   }
 }
 
-/** Parts of a status that say something of the spec: whoever changes that answers for them. */
+/** Status fields that are validated against the spec, so a spec change is responsible for them. */
 const restingOnSpec = /^status\.storedVersions\b/;
 
 const concerns = ({ field, message }: Ratchet, error: FieldError): boolean =>
   field.test(error.field) && (message === undefined || message.test(error.message));
 
-/** Violations of one sort stand or fall together. */
+/** Returns the key under which errors are ratcheted together. */
 function sortOf({ stays, because }: Ratchet, { field, reason, message }: FieldError): string {
   if (stays === 'kept') return message;
   const anyItem = field.replaceAll(/\[\d+\]/g, '[]');
@@ -103,7 +103,7 @@ function sortOf({ stays, because }: Ratchet, { field, reason, message }: FieldEr
   return because === undefined ? `${reason} ${anyItem}` : '';
 }
 
-/** `spec.tls[0].secretName`, `metadata.annotations[example.com/a]` */
+/** Looks up a path such as `spec.tls[0].secretName` or `metadata.annotations[example.com/a]`. */
 function valueAt(object: KubeObject, path: string): Json | undefined {
   let value: Json | undefined = object;
   for (const [, member = '', key = ''] of path.matchAll(/([^.[\]]+)|\[([^\]]*)\]/g)) {

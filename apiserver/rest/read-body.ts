@@ -1,5 +1,5 @@
-// From a request's body to an object of the expected kind that agrees with the URL: decoded, typed, unknown
-// fields dealt with, defaulted. Every disagreement is a 400 in upstream's words.
+// Decodes a request body into a typed, defaulted object of the expected kind and checks it against
+// the URL. A mismatch is a 400 with upstream's message.
 import { badRequest } from '../apimachinery/api-error.js';
 import { cloneJson, type WholeFloat } from '../apimachinery/json/json.js';
 import {
@@ -19,11 +19,11 @@ import { sizeOf, type RestCall } from './rest-request.js';
 import { refuseUnstorable, refuseUnstorableText } from './size-limits.js';
 import { Turns } from './write-yielder.js';
 
-/** What a body must be: the resource's own kind or a subresource's (Scale, Binding, ...). */
+/** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */
 export interface BodyKind {
   readonly gvk: GroupVersionKind;
   readonly schemaName: string;
-  /** An older apiVersion that is taken as well. */
+  /** An older apiVersion that is also accepted. */
   readonly olderVersion?: string;
 }
 
@@ -53,7 +53,7 @@ export async function readBody(
   return object;
 }
 
-/** What was sent, as an object that may be changed. */
+/** Decodes the body into an object that the caller may mutate. */
 export async function decodeCall(call: RestCall, kind: string): Promise<Decoded<JsonObject>> {
   const { value, body, contentType } = call;
   if (isJsonObject(value)) return { value: cloneJson(value), duplicates: [] };
@@ -68,11 +68,11 @@ export interface Untyped {
   readonly duplicates: readonly string[];
   readonly wholeFloats?: readonly WholeFloat[] | undefined;
   readonly fieldValidation: FieldValidation;
-  /** As ReadOptions has it. */
+  /** See `ReadOptions.keepsNulls`. */
   readonly keepsNulls?: boolean;
 }
 
-/** JSON -> object of the kind, with all defaults. Changes `value`. */
+/** Converts JSON to a defaulted object of the kind. Mutates `value`. */
 export function typed(
   rest: RestDeps,
   call: RestCall,
@@ -85,7 +85,7 @@ export function typed(
   return object;
 }
 
-/** As typed, for a large one. */
+/** The incremental form of `toTypedObject`, for large objects. */
 export function* typedInSteps(
   rest: RestDeps,
   call: RestCall,
@@ -107,7 +107,7 @@ const readOptions = (
   { fieldValidation, keepsNulls, wholeFloats }: Untyped,
 ): ReadOptions => ({ ...kind, fieldValidation, keepsNulls, wholeFloats, warn, types, validator });
 
-/** Fills in the URL's namespace; refuses another one. */
+/** Defaults the namespace from the URL and rejects a different one. */
 export function settleNamespace({ resource, namespace }: RestCall, object: KubeObject): void {
   const { metadata } = object;
   if (resource.scope === 'Cluster') {
@@ -125,13 +125,13 @@ export function settleNamespace({ resource, namespace }: RestCall, object: KubeO
   }
 }
 
-/** Of an object that is sent to what belongs to another one, and must name that. */
+/** Checks that a subresource body names the parent object in the URL. */
 export function checkOwnersName({ name }: RestCall, object: KubeObject, kind: string): void {
   if (object.metadata.name !== name)
     throw badRequest(`name in URL does not match name in ${kind} object`);
 }
 
-/** PUT and PATCH: the object's name must be the URL's; an absent one is refused as upstream does. */
+/** Checks that the name in a PUT or PATCH is present and matches the URL. */
 export function checkName({ name = '' }: RestCall, object: KubeObject): void {
   const given = object.metadata.name ?? '';
   if (given === '')

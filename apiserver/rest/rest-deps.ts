@@ -1,5 +1,4 @@
-// What the verbs work with, and one write as they see it. Built once by the composition root; nothing in rest/
-// keeps state of its own.
+// The dependencies of the verb handlers, built once at startup, and the per-write context.
 import type { AdmissionChain } from '../admission/chain.js';
 import type { TokenReview } from '../auth/authentication/authenticator.js';
 import { ledgerOf, quotaLine } from '../admission/plugins/resource-quota/usage-tracker.js';
@@ -40,41 +39,41 @@ export interface RestDeps {
   /** Serves such resources only as they are stored, so that no webhook is called. */
   readonly skipsConversionWebhooks?: boolean;
   readonly admission: AdmissionChain;
-  /** For access reviews. */
+  /** Evaluates SubjectAccessReviews. */
   readonly authorizer: Authorizer;
-  /** For those who ask what they may do. */
+  /** Evaluates SelfSubjectRulesReviews. */
   readonly ruleResolver: RuleResolver;
-  /** For token reviews. */
-  /** `whom`: who asks, and waits where much is asked. */
+  /** Evaluates TokenReviews. */
+  /** `client` is the fairness key of the requester. */
   readonly reviewToken: (
     token: string,
     audiences: readonly string[] | undefined,
     whom: string,
   ) => Promise<TokenReview>;
-  /** Makes the tokens of service accounts. */
+  /** Issues ServiceAccount tokens. */
   readonly accountTokens: AccountTokens;
   readonly clock: Clock;
   /** Uniform in [0, 1). */
   readonly random: () => number;
   /** A fresh UUID. */
   readonly newUid: () => string;
-  /** Of the writes of callers in this process; undefined: nobody writes them down. */
+  /** Audits writes by in-process clients. Undefined if auditing is disabled. */
   readonly witness?: Witness | undefined;
 }
 
-/** Has `work` done, for this call or for one that tells more. */
+/** Runs `work` with the request, or with a copy that collects audit data. */
 export type Witness = (
   call: RestCall,
   work: (call: RestCall) => Promise<RestReply>,
 ) => Promise<RestReply>;
 
-/** One write, as the steps of create, update and patch pass it on. */
+/** The state of one write, shared by the stages of create, update and patch. */
 export interface WriteCall {
   readonly rest: RestDeps;
   readonly call: RestCall;
   readonly resource: Resource;
   readonly parameters: WriteParameters;
-  /** The field manager: as given, else from the user agent. */
+  /** The field manager: the `fieldManager` parameter, or else derived from the user agent. */
   readonly manager: string;
   readonly now: string;
   readonly context: StrategyContext;
@@ -104,7 +103,9 @@ export function writeCall(
   return { rest, call, resource, parameters, manager, now, context, turns };
 }
 
-/** For what the object gets from the cluster; `guards` are those of its write. */
+/**
+ * The context for allocating cluster IPs and node ports. `guards` are the write's preconditions.
+ */
 export const allocationContext = (
   { rest, context }: WriteCall,
   guards: Guard[],
@@ -123,7 +124,7 @@ export const allocationContext = (
 export const cacheOf = (rest: RestDeps, resource: Resource): WatchCache =>
   rest.caches.for(resource);
 
-/** `namespace/name` or `name`: how the cache knows the object. */
+/** Returns the object's watch cache key: `namespace/name` or `name`. */
 export const pathOf = (resource: Resource, namespace: string | undefined, name: string): string =>
   resource.scope === 'Namespaced' ? `${namespace ?? ''}/${name}` : name;
 
@@ -199,7 +200,7 @@ function conversionOf(
   };
 }
 
-/** The last segments of all keys below a prefix. */
+/** Returns the suffixes of all keys under a prefix. */
 export async function claimedBelow(
   store: KeyValueStore,
   prefix: string,

@@ -1,4 +1,4 @@
-// RestHandler: a verb on a resource or subresource -> the function that does it. Nothing else happens here.
+// Dispatches a verb on a resource or subresource to its handler.
 import { methodNotSupported, noSuchResource } from '../apimachinery/api-error.js';
 import type { Resource, Verb } from '../kinds/resource.js';
 import { toApiError } from '../storage/store-errors.js';
@@ -19,10 +19,10 @@ import { watch } from './verbs/watch.js';
 
 export type { RestDeps } from './rest-deps.js';
 
-/** Done as the objects are stored; what is answered is converted. All else is done in the version that is asked for. */
+/** Reads run in the storage version and are then converted. Writes run in the requested version. */
 const reading: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
 
-/** /status of a version shows the whole object. */
+/** A read of /status returns the whole object, so it is converted too. */
 const isRead = ({ verb, subresource, resource }: RestCall): boolean =>
   reading.has(verb) &&
   (subresource === undefined ||
@@ -41,7 +41,7 @@ export class RestHandler implements Rest {
     } catch (error) {
       const { group, version, plural } = call.resource;
       const now = this.deps.catalog.find(group, version, plural);
-      // As often as somebody changes the definition, and the request has time.
+      // Retry for as long as the CRD keeps changing and the request has not timed out.
       if (error instanceof Redefined && now !== undefined && !call.signal.aborted)
         return this.handle(callWith(call, { resource: now }));
       const isGone = error instanceof Redefined || this.isGone(call.resource);
@@ -49,7 +49,7 @@ export class RestHandler implements Rest {
     }
   }
 
-  /** A definition, and the types of its instances with it, may go while a request is under way. */
+  /** A CRD and its types may be deleted while a request is in flight. */
   private isGone({ isCustom, schema }: Resource): boolean {
     return isCustom === true && !this.deps.types.has(schema);
   }

@@ -1,5 +1,5 @@
-// RestCall and RestReply: the whole contract between http/ (sockets, media types) and rest/ (what a verb
-// does). http parses and negotiates, rest decides; neither knows the other's side.
+// The contract between http/, which parses requests and negotiates media types, and rest/, which
+// implements the verbs.
 import type { Resource, Verb } from '../kinds/resource.js';
 import type { Status } from '../apimachinery/api-error.js';
 import type { Json, KubeObject } from '../apimachinery/kube-object.js';
@@ -10,7 +10,7 @@ import type { Guard } from '../storage/preconditions.js';
 export interface RestCall {
   readonly verb: Verb;
   readonly resource: Resource;
-  /** Of the request, for the trace; callers in this process have none. */
+  /** The request ID for tracing. In-process callers have none. */
   readonly id?: string | undefined;
   readonly subresource: string | undefined;
   /** Undefined: all namespaces, or a cluster-scoped resource. */
@@ -23,30 +23,30 @@ export interface RestCall {
   /** Media type of the body without parameters, lower case; '' when there was none. */
   readonly contentType: string;
   readonly body: Uint8Array;
-  /** What a caller in this process sends instead of a body; whoever changes it works on a copy. */
+  /** The body of an in-process request. Handlers must copy it before mutating it. */
   readonly value?: Json | undefined;
-  /** Of `value`, as far as it is known. */
+  /** The size of `value` in bytes, if known. */
   readonly valueBytes?: number | undefined;
-  /** From callers in this process: what else must hold, or is written, with each try of this write. */
+  /** Preconditions and extra operations from an in-process caller, added to each write attempt. */
   readonly guards?:
     ((current?: KubeObject) => Promise<readonly Guard[]> | readonly Guard[]) | undefined;
-  /** Of an update by a caller in this process: he stands in line for the object himself (apiserver/storage/key-locks.ts). */
+  /** Set when an in-process caller manages the object's lock itself (see storage/key-locks.ts). */
   readonly isInTurn?: boolean | undefined;
-  /** Answered in the versions that the objects lie in the store in: whoever asks converts them. */
+  /** Returns objects in their storage version, for the caller to convert. */
   readonly isAsStored?: boolean | undefined;
-  /** Aborts when the client is gone or the deadline passed. */
+  /** Aborts when the client disconnects or the deadline passes. */
   readonly signal: AbortSignal;
   /** Becomes a `Warning: 299 - "..."` header. */
   readonly warn: (text: string) => void;
-  /** For the audit log; undefined: there is none that asks. */
+  /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
-  /** For the audit log: what the body says, once it is known to be what belongs here. Whoever tells may change it afterwards. */
+  /** Records the decoded body for the audit log. The caller may mutate the value afterwards. */
   readonly noteBody?: ((value: Json) => void) | undefined;
 }
 
 /**
- * The same call but for `changes`. A spread would not do: http's calls compute most of their fields when asked,
- * by accessors, which a spread leaves behind.
+ * Returns a copy with `changes` applied. A spread would lose the fields that HTTP requests compute
+ * lazily with accessors.
  */
 export const callWith = (call: RestCall, changes: Partial<RestCall>): RestCall => ({
   verb: call.verb,
@@ -72,11 +72,11 @@ export const callWith = (call: RestCall, changes: Partial<RestCall>): RestCall =
   ...changes,
 });
 
-/** Bytes that were sent, and what defaults will make of them. */
+/** Estimates the object's size in bytes: the body plus defaults. */
 export const sizeOf = ({ body, valueBytes, resource }: RestCall): number =>
   (valueBytes ?? body.length) + (resource.storage.addedBytes?.() ?? 0);
 
-/** The guards that a write begins with; whoever decides on it adds to them. */
+/** Returns a write's initial preconditions. Admission and allocation append to them. */
 export const guardsOf = async (call: RestCall, current?: KubeObject): Promise<Guard[]> => [
   ...((await call.guards?.(current)) ?? []),
 ];
@@ -86,22 +86,22 @@ export type RestReply =
       readonly type: 'object';
       readonly code: 200 | 201 | 202;
       readonly entry: ReplyEntry;
-      /** Of a delete: this is how it was. */
+      /** Set by a delete that removed the object. The entry is its last state. */
       readonly isGone?: boolean;
     }
   | { readonly type: 'list'; readonly page: ListPage }
   | { readonly type: 'status'; readonly code: number; readonly status: Status }
-  /** 204: there is nothing to say. */
+  /** 204 No Content. */
   | { readonly type: 'nothing' }
   | {
       readonly type: 'watch';
-      /** Undefined: the server's own choice (30 to 60 minutes). */
+      /** Undefined selects the server's default of 30 to 60 minutes. */
       readonly timeoutMs: number | undefined;
-      /** Begins to feed the sink; http has sent the headers by then. */
+      /** Starts sending events to the sink. The response headers have been sent by then. */
       readonly start: (sink: WatchSink) => Stop;
     };
 
-/** What http needs to print one object: finished JSON bytes (apiVersion and kind as asked, with resourceVersion). */
+/** One object as wire-ready JSON, in the requested version and with its resourceVersion. */
 export type ReplyEntry = Pick<CacheEntry, 'bytes'>;
 
 export interface Rest {

@@ -1,4 +1,5 @@
-// Virtual resources: a POST is a question, its answer is the same object with a status, and nothing is stored.
+// Handles virtual resources such as reviews. A POST returns the object with a status, and nothing
+// is stored.
 import { badRequest, methodNotSupported, notFound } from '../apimachinery/api-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import {
@@ -60,7 +61,7 @@ export async function review(rest: RestDeps, call: RestCall): Promise<RestReply>
   return reply({ ...question, ...answeredAnew(rest, resource.plural) }, status);
 }
 
-/** Of these nothing is given back that was sent. */
+/** Returns overrides for the kinds whose response does not echo the request. */
 function answeredAnew({ clock }: RestDeps, plural: string): Partial<KubeObject> {
   if (plural === 'selfsubjectrulesreviews') return { metadata: {}, spec: {} };
   if (plural !== 'selfsubjectreviews') return {};
@@ -73,7 +74,7 @@ function reply({ kind, apiVersion, metadata, ...rest }: KubeObject, status: Json
   return { type: 'object', code: 201, entry: { bytes } };
 }
 
-/** Deprecated upstream; there are no components to ask. */
+/** ComponentStatus is deprecated upstream, and there are no components to report. */
 async function noComponents(
   rest: RestDeps,
   { verb, resource, name = '' }: RestCall,
@@ -110,7 +111,7 @@ async function reviewToken(rest: RestDeps, call: RestCall, spec: JsonObject): Pr
     const all = ['invalid bearer token', ...errors];
     return { user: {}, error: errors.length === 0 ? all.join() : `[${all.join(', ')}]` };
   }
-  // In the order in which they were asked for.
+  // Keep the order of the request.
   const meant = asked.filter((one) => audiences.includes(one));
   return {
     authenticated: true,
@@ -132,7 +133,7 @@ async function reviewRules(rest: RestDeps, call: RestCall, spec: JsonObject): Pr
   const isOfPaths = ({ nonResourceURLs }: PolicyRule): boolean => nonResourceURLs.length > 0;
   const resourceRules = shown.filter((rule) => !isOfPaths(rule)).map(ruleJson);
   const nonResourceRules = shown.filter(isOfPaths).map(ruleJson);
-  // The answer is written next: that is a turn's work, too.
+  // Yield again, because serializing the response is also expensive.
   if (length > largeBytes) await laterTurn(length);
   return {
     resourceRules,
@@ -142,9 +143,11 @@ async function reviewRules(rest: RestDeps, call: RestCall, spec: JsonObject): Pr
   };
 }
 
-/** Who may write roles can give somebody thousands of megabytes of rules. One role is always listed as a whole. */
+/**
+ * A user who can write roles could otherwise cause a response of gigabytes. Any single role fits.
+ */
 const rulesLengthMax = 2 * 1024 * 1024;
-/** Of a rule without its words, and around each word. */
+/** The JSON overhead of a rule and of each string in it. */
 const [ruleLength, quotesLength] = [60, 3];
 
 function shownRules(rules: readonly PolicyRule[]) {
@@ -164,7 +167,7 @@ function lengthOf(rule: PolicyRule): number {
   return length;
 }
 
-/** Without its empty lists. */
+/** Omits empty lists. */
 function ruleJson(rule: PolicyRule): JsonObject {
   const json: JsonObject = {};
   for (const field of ruleFields) if (rule[field].length > 0) json[field] = [...rule[field]];

@@ -1,5 +1,5 @@
-// Selection: label and field selectors of a list, watch or deletecollection as one predicate over cache entries.
-// `metadata.name=x` and `metadata.namespace=x` narrow the scope instead: they are index look-ups.
+// Combines the label and field selectors of a request into one predicate over cache entries.
+// `metadata.name=x` and `metadata.namespace=x` become index lookups instead.
 import { badRequest } from '../apimachinery/api-error.js';
 import { parseFieldSelector } from '../apimachinery/selectors/field-selector.js';
 import { parseLabelSelector } from '../apimachinery/selectors/label-selector.js';
@@ -8,7 +8,7 @@ import type { CacheEntry } from '../storage/cache/watch-cache-types.js';
 import type { WatchFilter } from '../storage/cache/watcher.js';
 
 export interface Selection extends WatchFilter {
-  /** Two selectors that exclude each other (another namespace than the URL's): nothing matches. */
+  /** True if the selectors contradict each other or the URL, so that nothing matches. */
   readonly isEmpty: boolean;
 }
 
@@ -37,7 +37,7 @@ export function selectionOf(
     ({ path, operator }) =>
       operator === '=' && (path === 'metadata.name' || path === 'metadata.namespace'),
   );
-  // A name without its namespace is no key: every object is looked at.
+  // A name without a namespace is not a cache key, so every object must be scanned.
   const isKey = resource.scope === 'Cluster' || namespaces.length > 0;
   const needsFields = !fields.empty && !(isIndexed && isKey);
   const selects = (entry: CacheEntry): boolean =>

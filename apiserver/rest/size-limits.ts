@@ -1,5 +1,5 @@
-// What the store cannot hold it refuses itself, after everything else was said about the object. One with hundreds of
-// thousands of members is refused before: each look at all of them takes longer than others should wait.
+// The store rejects oversized objects last, after validation. An oversized object with very many
+// fields is rejected early, because every pass over it would block the event loop.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { objectBytesMax } from '../storage/object-store.js';
@@ -7,7 +7,7 @@ import { toApiError } from '../storage/store-errors.js';
 import { StoreError } from '../../store/index.js';
 
 const membersMax = 50_000;
-/** An object holds no more members, each with its owner, than so many nulls can take away. */
+/** A stored object, with its managedFields, has no more fields than this for a patch to delete. */
 const nullsMax = 100_000;
 const comma = 0x2c;
 const bracket = 0x5b;
@@ -19,7 +19,7 @@ const letterU = 0x75;
 const letterL = 0x6c;
 const quote = 0x22;
 
-/** `bytes`: what the client sent. Of less nothing can come that is too large and was not there before. */
+/** `bytes` is the body size. A body within the limit cannot add an oversized value. */
 export function refuseUnstorable(object: Json, bytes: number): void {
   if (bytes <= objectBytesMax) return;
   const text = stringifyJson(object);
@@ -28,21 +28,21 @@ export function refuseUnstorable(object: Json, bytes: number): void {
 }
 
 /**
- * The same of a body before anybody reads it: that takes longest, in YAML five times as long as in JSON. Blanks do not count, they are not
- * stored. An escape counts for one: Go writes `<` as `\u003c`, and a page or a drawing is full of them. In a patch the first hundred
- * thousand nulls do not count: it may take away as many members. Nor does what stands in its texts: it may say what a table was before, and
- * what it is to be.
+ * Applies the same check before parsing, which is the slowest step (five times slower for YAML).
+ * Whitespace is not stored and does not count. An escape counts as one byte, because Go writes `<`
+ * as `\u003c`. In a patch, the first 100,000 nulls do not count as fields, since they delete
+ * fields. Neither does punctuation inside its strings, which may hold both old and new values.
  */
 export function refuseUnstorableText(body: Uint8Array, mediaType: string): void {
   if (body.length <= objectBytesMax) return;
   const isPatch = mediaType.endsWith('patch+json');
-  // In JSON it is a brace, which counts anyway.
+  // Newlines only count in YAML. For JSON, use a character that is counted anyway.
   const lineEnd = mediaType.endsWith('yaml') ? newline : brace;
   let size = 0;
   let members = 0;
   let nulls = 0;
   let isInText = false;
-  /** The last that is no blank. */
+  /** The previous non-whitespace byte. */
   let before = blank;
   for (let at = 0; at < body.length; at++) {
     const byte = body[at] ?? blank;
@@ -54,7 +54,7 @@ export function refuseUnstorableText(body: Uint8Array, mediaType: string): void 
     if (byte === backslash) at += body[at + 1] === letterU ? 5 : 1;
     if (isPatch && byte === quote) isInText = !isInText;
     if (isInText) continue;
-    // Lists of lists have hardly a comma.
+    // Brackets count too, because nested lists may have few commas.
     const isFree = byte === comma && isAfterNull && ++nulls <= nullsMax;
     const isMark =
       (byte === comma && !isFree) || byte === lineEnd || byte === bracket || byte === brace;

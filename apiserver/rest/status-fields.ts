@@ -1,10 +1,11 @@
-// What /status of a built-in kind neither writes nor owns: whoever applies a whole object there takes its spec from nobody.
+// The fields that /status of a built-in kind neither writes nor owns, so that applying a whole
+// object there does not take ownership of its spec.
 import { ownValue } from '../apimachinery/json/json.js';
 
 export const metadataFields = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const;
 type MetadataField = (typeof metadataFields)[number];
 
-/** Metadata that a status does not bring along, by the plural of a built-in kind. */
+/** The metadata fields that a status update cannot change, by resource. */
 const leftAlone: Readonly<Record<string, readonly MetadataField[]>> = {
   deployments: ['labels'],
   pods: ['ownerReferences'],
@@ -28,6 +29,6 @@ const unowned = new Map(
   ]),
 );
 
-/** Dotted paths; always the same list for a kind. */
+/** Returns dotted paths. The same array instance is returned for each call with a resource. */
 export const fieldsNoStatusOwns = (plural: string): readonly string[] =>
   unowned.get(plural) ?? specAlone;

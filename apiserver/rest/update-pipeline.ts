@@ -1,6 +1,6 @@
-// The way of one update, whatever brought it (PUT, a patch, an apply, a subresource): preconditions, what the
-// caller may not touch, ownership, admission, the kind's rules, and what becomes of it: written, unchanged, or
-// the last finalizer gone and with it the object.
+// The pipeline shared by PUT, patch, apply and subresource updates: preconditions, field resets,
+// managedFields, admission and validation. The outcome is a write, a no-op, or a deletion when the
+// last finalizer is removed.
 import type { AdmissionRequest } from '../admission/chain.js';
 import { badRequest, conflict, staleObject } from '../apimachinery/api-error.js';
 import { invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
@@ -21,26 +21,28 @@ import { guardsOf } from './rest-request.js';
 import { allocationContext, type WriteCall } from './rest-deps.js';
 import { restoreStatusZeros } from './status-zeros.js';
 
-/** What admission is asked about where that is not the object which is written: a Scale, a Binding. */
+/**
+ * The object that admission sees when it differs from the stored one, such as a Scale or Binding.
+ */
 export interface AdmissionView {
   readonly request: Partial<AdmissionRequest>;
-  /** What admission has made of it becomes the object's. */
+  /** Copies the mutations made by admission to the stored object. */
   readonly take: () => void;
 }
 
-/** What an endpoint lets through, and how it checks it. */
+/** Defines which fields an endpoint may change and how it validates them. */
 export interface UpdateRules {
-  /** Puts back what this endpoint must not change. */
+  /** Resets the fields that this endpoint must not change. */
   readonly isolate: (next: KubeObject, old: KubeObject) => void;
-  /** Runs after the mutating admission; fills in and puts back what the kind says. */
+  /** Runs the kind's strategy after mutating admission. */
   readonly prepare?: (write: WriteCall, next: KubeObject, old: KubeObject) => void;
   readonly validate: (write: WriteCall, next: KubeObject, old: KubeObject) => FieldError[];
   readonly viewOf?: (next: KubeObject, old: KubeObject) => AdmissionView;
-  /** Main endpoint only: status stays, addresses are allocated, the kind may warn. */
+  /** True for the main endpoint, which preserves status, allocates addresses and emits warnings. */
   readonly isMain: boolean;
   /** `applied`: managedFields are already up to date. `none`: the write changes no ownership. */
   readonly ownership: 'record' | 'applied' | 'none';
-  /** True: the generation stays, whatever changes. */
+  /** If true, the generation is never incremented. */
   readonly countsNothing?: boolean;
 }
 
@@ -79,7 +81,7 @@ export async function updateObject(
   const admitted = { ...admittedUpdate(write, old, next, guards), ...view?.request };
   await showing(next, resourceVersion, () => rest.admission.mutate(admitted));
   view?.take();
-  // Webhooks that fill in a spec are asked about /status, too.
+  // Reset again, because webhooks that mutate the spec are also called for /status.
   keepOthers(write, next, old, rules);
   carry(next, old, 'creationTimestamp');
   rules.prepare?.(write, next, old);
@@ -115,7 +117,7 @@ export async function updateObject(
   return guardedBy(guards, outcome);
 }
 
-/** Who is asked about an update sees which version it is of; what is written has none. */
+/** Sets resourceVersion while admission runs. The stored object must not contain it. */
 async function showing(
   { metadata }: KubeObject,
   version: string | undefined,
@@ -160,13 +162,15 @@ function keepOthers(
   if (isMain && resource.subresources['status'] !== undefined) keepStatus(next, old);
 }
 
-/** Only /status changes it. */
+/** Restores the old status, which only /status may change. */
 function keepStatus(next: KubeObject, old: KubeObject): void {
   if (old['status'] === undefined) delete next['status'];
   else next['status'] = old['status'];
 }
 
-/** Nothing but times of ownership changed: the stored object, and its resourceVersion, stay. */
+/**
+ * An update that changes only managedFields timestamps is a no-op and keeps its resourceVersion.
+ */
 function outcomeOf(next: KubeObject, old: KubeObject): Outcome {
   if (isFinished(next)) return { type: 'delete', object: next };
   const metadata = { ...old.metadata };
@@ -175,7 +179,7 @@ function outcomeOf(next: KubeObject, old: KubeObject): Outcome {
   return { type: 'put', object: next };
 }
 
-/** Deletion was asked for, its grace is over and nobody holds the object any more. */
+/** Returns true if the object is terminating, with no grace period and no finalizers left. */
 export function isFinished(object: KubeObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = object.metadata;
   if (deletionTimestamp === undefined || deletionGracePeriodSeconds !== 0) return false;
@@ -185,8 +189,10 @@ export function isFinished(object: KubeObject): boolean {
 /** Only namespaces have finalizers in their spec. */
 export function namespaceFinalizers(object: KubeObject): readonly unknown[] {
   if (object.kind !== 'Namespace' || object.apiVersion !== 'v1') return [];
-  const spec = object['spec'] as JsonObject | undefined; // as: schema-checked
-  return (spec?.['finalizers'] as unknown[] | undefined) ?? []; // as: the same
+  // Safe because the object was checked against its schema.
+  const spec = object['spec'] as JsonObject | undefined;
+  // Safe because the object was checked against its schema.
+  return (spec?.['finalizers'] as unknown[] | undefined) ?? [];
 }
 
 function checkPreconditions(
@@ -196,7 +202,7 @@ function checkPreconditions(
 ): void {
   const { name = '' } = old.metadata;
   const { uid = '' } = next.metadata;
-  // A patch has no such precondition: there another uid is an invalid value, which controllers look for.
+  // A patch with a different UID fails validation instead, and controllers rely on that error.
   if (call.verb === 'update' && uid !== '' && uid !== old.metadata.uid) {
     throw conflict(resource, name, uidMismatch(uid, old.metadata.uid ?? ''));
   }
@@ -224,7 +230,7 @@ const versionRequired: FieldError = {
 export const uidMismatch = (asked: string, found: string): string =>
   `Precondition failed: UID in precondition: ${asked}, UID in object meta: ${found}`;
 
-/** Fields of metadata that no update sets, and those that may be left out; what is immutable is validated after it. */
+/** Copies server-managed and omitted metadata from `old`. Immutability is validated afterwards. */
 function carryMetadata(next: KubeObject, old: KubeObject): void {
   delete next.metadata['selfLink'];
   delete next.metadata.resourceVersion;
@@ -241,7 +247,10 @@ function carry(next: KubeObject, { metadata }: KubeObject, name: keyof ObjectMet
   else next.metadata[name] = metadata[name];
 }
 
-/** +1 when anything but status and most of metadata changed; a custom resource's status counts when it has no /status. */
+/**
+ * Increments the generation if anything other than status and most metadata changed. The status of
+ * a custom resource counts if it has no status subresource.
+ */
 function settleGeneration(
   { resource }: WriteCall,
   next: KubeObject,

@@ -1,14 +1,19 @@
-// Validation of a whole object: the schema's constraints, the metadata's, the kind's own rules; all violations
-// in one 422.
+// Validates an object against its schema, the metadata rules and the kind's own rules, and reports
+// all errors in one 422.
 import { errorCharactersMax } from '../apimachinery/api-error.js';
-import { invalid, invalidObject, violationsMax, type FieldError } from '../apimachinery/validation/field-error.js';
+import {
+  invalid,
+  invalidObject,
+  violationsMax,
+  type FieldError,
+} from '../apimachinery/validation/field-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { validateObjectMeta } from '../apimachinery/validation/object-meta.js';
 import type { Resource } from '../kinds/resource.js';
 import { inLaterTurns } from '../../runtime/scheduler/yield.js';
 import type { RestDeps, WriteCall } from './rest-deps.js';
 
-/** What an update changes, and through which endpoint. */
+/** The old object and the endpoint of an update. */
 interface Updated {
   readonly subresource: string | undefined;
   readonly old: KubeObject;
@@ -44,7 +49,7 @@ function contentErrors(
     : validator.validate(object, schema, update?.old);
 }
 
-/** What leaves nothing to judge by. */
+/** Errors that prevent the kind's rules from being evaluated. */
 const hopeless: ReadonlySet<FieldError['reason']> = new Set([
   'FieldValueRequired',
   'FieldValueTooLong',
@@ -52,14 +57,14 @@ const hopeless: ReadonlySet<FieldError['reason']> = new Set([
   'FieldValueTypeInvalid',
 ]);
 
-/** Of a custom resource also a value that is none of those its schema lists. */
+/** For custom resources, an enum violation is blocking too. */
 const isHopeless = ({ reason }: FieldError, isCustom: boolean): boolean =>
   hopeless.has(reason) || (isCustom && reason === 'FieldValueNotSupported');
 
 const notChecked =
   'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
 
-/** The kind's rules that take long, a turn of the event loop after the other. */
+/** Runs the kind's expensive rules incrementally, yielding to the event loop. */
 export async function ruleErrors(
   { resource, call }: WriteCall,
   object: KubeObject,
@@ -79,7 +84,10 @@ export async function ruleErrors(
   );
 }
 
-/** Whoever is refused after this hears it, too. It looks at as much as the kind's rules, and so has a turn of its own. */
+/**
+ * Emits the kind's warnings, even if the request is later rejected. They cost as much as
+ * validation, so a large write yields around them.
+ */
 export async function warn(
   { resource, call, turns }: WriteCall,
   object: KubeObject,
@@ -90,11 +98,11 @@ export async function warn(
   await turns.next();
 }
 
-/** In a real cluster two other servers answer for these groups, which know of no standard finalizers. */
+/** In Kubernetes, separate servers handle these groups and do not restrict finalizer names. */
 const isServedApart = ({ group }: Resource): boolean =>
   group === 'apiextensions.k8s.io' || group === 'apiregistration.k8s.io';
 
-/** Only a custom resource comes so far: Go has no type for it whose decoder would refuse another kind. */
+/** Only custom resources need this check, because the decoder rejects a wrong built-in kind. */
 function refuseOtherKind(
   { group, kind, isCustom }: Resource,
   { kind: given, metadata }: KubeObject,
@@ -104,7 +112,7 @@ function refuseOtherKind(
   throw invalidObject({ group, kind: given }, metadata.name ?? '', [error]);
 }
 
-/** With more violations than are told already, a kind's own rules need not look at each of a million items. */
+/** Fails early at the error limit, so that the kind's rules need not scan a huge invalid object. */
 export function refuseHopeless(
   resource: Resource,
   object: KubeObject,
@@ -113,12 +121,12 @@ export function refuseHopeless(
   if (errors.length >= violationsMax) refuseInvalid(resource, object, errors);
 }
 
-/** Beyond what is told, as some are found twice. */
+/** Deduplication examines this multiple of the reported limits, since some errors occur twice. */
 const lookedAtTimes = 4;
 
 /**
- * The violations that may come to be told, and one more if there are others. Fields of a custom resource may have names as long
- * as the body: to compare a thousand of those takes seconds.
+ * Returns the errors that could be reported, plus one if there are more. Custom resource field
+ * names can be as long as the body, and comparing 1,000 of those takes seconds.
  */
 function lookedAt(errors: readonly FieldError[]): readonly FieldError[] {
   let characters = 0;
@@ -131,7 +139,7 @@ function lookedAt(errors: readonly FieldError[]): readonly FieldError[] {
   return end < 0 ? errors : errors.slice(0, end + 1);
 }
 
-/** The same violation found by two of the sources counts once. */
+/** Throws a 422 with the deduplicated errors, if there are any. */
 export function refuseInvalid(
   kind: Pick<Resource, 'group' | 'kind'>,
   object: KubeObject,

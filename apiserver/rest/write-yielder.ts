@@ -1,6 +1,5 @@
-// Turns: a write that has to do with a large object takes many turns of the event loop, one for each of its steps,
-// and others are served in between. A small one is done in one turn: its steps take less than a turn costs. When nobody waits for
-// the answer any more the next step is not done.
+// Yields to the event loop between the steps of a large write, and stops if the request was
+// aborted. Small writes never yield, because their steps cost less than yielding does.
 import type { Steps } from '../apimachinery/incremental.js';
 import { largeBytes, laterTurn } from '../../runtime/scheduler/yield.js';
 
@@ -8,7 +7,7 @@ export class Turns {
   readonly #call: { readonly signal: AbortSignal };
   #isLarge = false;
 
-  /** `bytes`: size of something that the steps to come work on. `call`: whom they are for; asked for its signal when it is needed. */
+  /** `bytes` is the size of the object. `call.signal` is read lazily. */
   constructor(bytes: number, call: { readonly signal: AbortSignal }) {
     this.#call = call;
     this.expect(bytes);
@@ -22,7 +21,7 @@ export class Turns {
     return this.#isLarge;
   }
 
-  /** Between two steps. */
+  /** Call between two steps. Returns undefined if there is no need to yield. */
   next(): Promise<void> | undefined {
     return this.#isLarge ? this.#laterTurn() : undefined;
   }

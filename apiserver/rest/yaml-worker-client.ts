@@ -1,5 +1,5 @@
-// Long YAML is read in a thread of its own: js-yaml reads a text as a whole, and one of a megabyte takes up to 600 ms. What comes
-// back is JSON, which takes a tenth of that. yaml-worker.ts is the other end.
+// Parses large YAML bodies in a worker thread (yaml-worker.ts), because js-yaml is synchronous and
+// takes up to 600 ms per megabyte. The worker returns JSON, which parses ten times faster.
 import { Worker } from 'node:worker_threads';
 import { badRequest } from '../apimachinery/api-error.js';
 import { parseJson } from '../apimachinery/json/json.js';
@@ -11,30 +11,30 @@ import { bundlePath } from '../paths.js';
 import type { RestCall } from './rest-request.js';
 import { refuseUnstorableText } from './size-limits.js';
 
-/** Less takes up to 40 ms, and a thread some 5 ms of everybody's time. */
+/** Smaller bodies parse in at most 40 ms, and starting a worker blocks the loop for about 5 ms. */
 const longBytes = 64 * 1024;
 
 export interface YamlQuestion {
   readonly bytes: Uint8Array;
-  /** As decodeValue has it. */
+  /** The `kind` argument of decodeValue. */
   readonly kind: string;
 }
 
 export type YamlAnswer =
   { readonly json: string; readonly duplicates: string[] } | { readonly refusal: string };
 
-/** One for the process, as its memory: a text takes some hundred megabytes while it is read. */
+/** One worker per process, because parsing one body can use hundreds of megabytes. */
 const lane = new Lane(1);
 
 type Sent = Pick<RestCall, 'body' | 'signal' | 'user'>;
 
 /**
- * As decodeValue reads YAML. Undefined: it is short, and quickly read here. Users take turns. Rejects with the signal's reason if that
- * comes first.
+ * Parses YAML as decodeValue does, serving users round-robin. Returns undefined for a small body,
+ * which the caller should parse inline. Rejects with the signal's reason if it aborts first.
  */
 export function readLongYaml(sent: Sent, kind = ''): Promise<Decoded> | undefined {
   if (sent.body.length <= longBytes) return undefined;
-  // What kubectl applies is JSON.
+  // kubectl sends apply configurations as JSON.
   const value = parseJsonInYaml(new TextDecoder().decode(sent.body));
   if (value !== undefined) return Promise.resolve({ value, duplicates: [] });
   return readInThread(sent, kind);
@@ -46,7 +46,7 @@ async function readInThread({ body, signal, user }: Sent, kind: string): Promise
   try {
     const answer = await askThread({ bytes: new Uint8Array(body), kind });
     if ('refusal' in answer) throw badRequest(answer.refusal);
-    // `{a,b}` is more than twice as long in JSON.
+    // Check the size again, because `{a,b}` is more than twice as long in JSON.
     refuseUnstorableText(Buffer.from(answer.json), 'application/json');
     return { value: parseJson(answer.json), duplicates: answer.duplicates };
   } finally {
@@ -66,6 +66,6 @@ const askThread = (question: YamlQuestion): Promise<YamlAnswer> =>
     thread.once('message', resolve);
     thread.once('error', reject);
     thread.once('exit', () => {
-      reject(new Error('the thread that reads YAML ended without an answer'));
+      reject(new Error('the YAML worker exited without a result'));
     });
   });

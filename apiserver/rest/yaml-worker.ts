@@ -1,5 +1,5 @@
-// Runs in a thread: reads the one text that yaml-worker-client.ts gave it, says what it found, and ends. It is built into a file of its own
-// (scripts/bundle.mjs), so that little is loaded for it.
+// The worker thread that parses one YAML body for yaml-worker-client.ts and exits. It is bundled
+// separately so that it loads quickly.
 import { parentPort, workerData } from 'node:worker_threads';
 import { ApiError } from '../apimachinery/api-error.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
@@ -16,4 +16,5 @@ function answer({ bytes, kind }: YamlQuestion): YamlAnswer {
   }
 }
 
-parentPort?.postMessage(answer(workerData as YamlQuestion)); // as: yaml-worker-client.ts sends it
+// Safe because yaml-worker-client.ts sets workerData.
+parentPort?.postMessage(answer(workerData as YamlQuestion));

@@ -1,7 +1,6 @@
-// BuiltInChecks: what the facts of the built-in types demand of an object. Each definition's check is code that ajv made
-// while the program was built (compile-validators.ts); it is loaded when a value of its type is first met. Where a quick test
-// in it fails, it calls the method of Walk that has the keyword's name. Findings are told in Kubernetes' words, at Go's
-// field paths, in the order of the type's members.
+// Validates built-in types with the code that ajv generated at build time (compile-validators.ts),
+// loading each type's validator on first use. On a failure, the generated code calls the Walk
+// method named after the keyword. Errors use Kubernetes' messages and field paths.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
@@ -35,7 +34,7 @@ export class BuiltInChecks {
     this.#types = types;
   }
 
-  /** Every violation, in the order of the type's members. `schemaName` is a built-in type's. */
+  /** Returns all errors in field order. `schemaName` must name a built-in type. */
   check(object: JsonObject, schemaName: SchemaName): FieldError[] {
     const walk = new Walk(this, this.#types);
     walk.struct(object, schemaName, '');
@@ -50,7 +49,8 @@ export class BuiltInChecks {
     const at = this.#source.indexOf(head);
     assert(at >= 0, `no check was built for ${name}`);
     const text = this.#source.slice(at + head.length, this.#source.indexOf('\n', at + 1));
-    const check = runInThisContext(`(${text})`, { filename: name }) as Check; // as: compile-validators.ts made it
+    // Safe because compile-validators.ts generated the function.
+    const check = runInThisContext(`(${text})`, { filename: name }) as Check;
     this.#checks.set(name, check);
     return check;
   }
@@ -62,12 +62,12 @@ interface Finding {
   readonly errorAt: (field: string) => FieldError;
 }
 
-/** One walk over an object; its methods are called by the checks. */
+/** One validation pass. Generated code calls its methods by name, so they must not be renamed. */
 class Walk {
   readonly #checks: BuiltInChecks;
   readonly #types: TypeRegistry;
   readonly #found: Finding[] = [];
-  /** The definition whose check runs. */
+  /** The schema whose validator is running. */
   #owner: SchemaName = '';
 
   constructor(checks: BuiltInChecks, types: TypeRegistry) {
@@ -106,7 +106,9 @@ class Walk {
       this.#tell([pointer, ...path].join('/'), (field) => required(field));
   }
 
-  /** The decoder refuses these first; here they can only come from a part of the server itself. */
+  /**
+   * The decoder rejects type mismatches in requests, so these can only come from the server itself.
+   */
   is(value: Json, kind: ValueKind, pointer: string): void {
     const misfit = misfitOf(value, kind);
     if (misfit !== undefined) this.#tell(pointer, (field) => ({ ...misfit, field }));

@@ -1,14 +1,14 @@
-// What a name, key or value may look like: the checks of apimachinery's util/validation. Each returns what is
-// wrong in the real server's words; an empty list means fine. Source: the published messages of that package.
+// Validators for names, keys and values, with the published messages of apimachinery's
+// util/validation. Each returns a list of error messages, which is empty for valid input.
 
 export type NameCheck = (value: string) => readonly string[];
 
-/** Upstream counts bytes in all of them and says so in the newer ones, those of label keys and values. */
+/** Upstream always counts bytes, but only the messages for label keys and values say so. */
 type Unit = 'characters' | 'bytes';
 const tooLongFor = (max: number, unit: Unit): string => `must be no more than ${max} ${unit}`;
 const empty = 'must be non-empty';
 
-/** `examples` appear as Go prints them, with two blanks after the comma before "or". */
+/** Formats `examples` as Go does, with two spaces before "or". */
 function patternMessage(message: string, pattern: string, ...examples: string[]): string {
   const shown = examples.map((example) => `'${example}', `).join(' or ');
   return examples.length === 0
@@ -80,7 +80,7 @@ const wildcardShape = shape(
   '*.example.com',
 );
 
-/** What would do as a subdomain has dots too many, and is told just that. */
+/** Gives a specific message for a value that is a valid subdomain but not a valid label. */
 const dottedShape: Shape = { expression: labelShape.expression, message: 'must not contain dots' };
 export const isDns1123Label: NameCheck = (value) =>
   checkShape(value, subdomainShape.expression.test(value) ? dottedShape : labelShape, 63);
@@ -89,7 +89,7 @@ export const isDns1123Subdomain: NameCheck = (value) => checkShape(value, subdom
 export const isDns1123SubdomainWithUnderscore: NameCheck = (value) =>
   checkShape(value, underscoreSubdomainShape, 253);
 export const isDns1035Label: NameCheck = (value) => checkShape(value, label1035Shape, 63);
-/** Of a condition, as most kinds have them (metav1.Condition). */
+/** Validates the reason of a metav1.Condition. */
 export const isConditionReason: NameCheck = (value) => checkShape(value, conditionReasonShape);
 export const isWildcardDns1123Subdomain: NameCheck = (value) =>
   checkShape(value, wildcardShape, 253);
@@ -127,7 +127,7 @@ export function isQualifiedName(value: string): string[] {
   return errors;
 }
 
-/** Nearly all are, and there may be many in one object. */
+/** A fast path: nearly all names are valid, and one object may have many. */
 function isFine(value: string): boolean {
   const slash = value.indexOf('/');
   const name = slash < 0 ? value : value.slice(slash + 1);

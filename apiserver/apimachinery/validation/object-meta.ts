@@ -1,5 +1,5 @@
-// What the metadata of any object may hold, and what an update may not change; clients are told in the real server's words.
-// Types are right already (types/ checked them); an update is checked by both functions.
+// Validates ObjectMeta with kube-apiserver's messages. Field types are already checked by the
+// decoder. An update must pass both validateObjectMeta and validateObjectMetaUpdate.
 import {
   forbiddenField,
   invalid,
@@ -121,11 +121,11 @@ function utf8Length(text: string): number {
   return bytes;
 }
 
-/** The schema leaves the members to this check, missing ones as well. */
+/** Also reports missing fields, which schema validation leaves to this function. */
 function validateOwners(owners: readonly Partial<OwnerReference>[], field: string): FieldError[] {
   const errors: FieldError[] = [];
   let controller: string | undefined;
-  // Each of a thousand violations may show the same thousands.
+  // Formatted once, because up to 1,000 errors may quote the same long list.
   let shown: string | undefined;
   for (const owner of owners) {
     if (errors.length >= violationsMax) break;
@@ -188,7 +188,7 @@ function validateManagedFields(meta: ObjectMeta, field: string): FieldError[] {
   for (const [index, entry] of (meta.managedFields ?? []).entries()) {
     if (errors.length >= violationsMax) break;
     const at = `${field}[${index}]`;
-    // Typed as it should be; what arrives is any string.
+    // Safe because these fields are strings, although not necessarily the declared literals.
     const {
       operation = '',
       fieldsType = '',
@@ -243,8 +243,8 @@ const immutableFields = [
 ] as const;
 
 /**
- * What an update may not change. The caller has carried over from `old` what clients may leave out (uid,
- * creationTimestamp, deletionTimestamp and its grace period).
+ * Validates immutable metadata. The caller must first copy the fields that clients may omit from
+ * `old`: uid, creationTimestamp, deletionTimestamp and deletionGracePeriodSeconds.
  */
 export function validateObjectMetaUpdate(
   meta: ObjectMeta,

@@ -1,5 +1,5 @@
-// Reads of a custom resource that a webhook converts: done on the objects as they are stored, and what is answered is converted: a
-// list at once, a watch event by event (convert-watch.ts), and each object once for all who ask.
+// Serves reads of custom resources that use a conversion webhook. The read runs in the storage
+// version and the response is converted. Each converted object is cached for all clients.
 import { ApiError, tooManyRequests } from '../../apimachinery/api-error.js';
 import { parseOwnJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
@@ -13,10 +13,10 @@ import { cacheOf, type RestDeps } from '../rest-deps.js';
 
 const decoder = new TextDecoder();
 
-/** On its way, or made. */
+/** A pending or completed conversion. */
 type Made = Promise<Uint8Array> | KeptBytes;
 
-/** By the bytes that are served as stored. */
+/** Conversions, keyed by the object's serialized bytes in the storage version. */
 const known = new WeakMap<Resource, WeakMap<Uint8Array, Made>>();
 
 const stillThere = (made: Made | undefined): Promise<Uint8Array> | Uint8Array | undefined =>
@@ -41,7 +41,7 @@ export async function answerConverted(
     case 'list': {
       const entries = await convertList(call, reply.page.entries, convert, selects);
       if (selects === undefined) return { ...reply, page: { ...reply.page, entries } };
-      // How many of the rest are selected is not known.
+      // Omit remainingItemCount, because the number of remaining matches is unknown.
       const { revision, continueToken } = reply.page;
       const rest = continueToken === undefined ? {} : { continueToken };
       return { ...reply, page: { revision, entries, ...rest } };
@@ -63,11 +63,11 @@ export async function answerConverted(
   }
 }
 
-/** The namespaces whose objects could all be converted, '' for all; forgotten when one fails. */
+/** The namespaces ('' for all) whose objects all converted. Cleared when a conversion fails. */
 const readable = new WeakMap<Resource, Set<string>>();
 const namespacesMax = 1000;
 
-/** A watch that would end with its first event says why before it begins. */
+/** Rejects a watch up front, with the reason, if its first event would fail to convert. */
 async function refuseUnreadable(
   handler: Rest,
   call: RestCall,
@@ -93,7 +93,7 @@ async function refuseUnreadable(
   readable.set(resource, new Set([...namespaces, namespace]));
 }
 
-/** Of a list: so many are read, converted and printed in a turn or two. */
+/** Lists are converted in batches that take one or two event-loop iterations each. */
 const partObjectsMax = 500;
 const partBytesMax = 512 * 1024;
 
@@ -111,7 +111,7 @@ function* partsOf(entries: readonly Converted[]): Generator<readonly Converted[]
   yield part;
 }
 
-/** Those that are selected. */
+/** Converts the entries and returns those that match the selector. */
 async function convertList(
   { signal }: RestCall,
   entries: readonly Converted[],
@@ -142,19 +142,21 @@ function convertAll(
   if (all.every(isFine)) return undefined;
   const done = known.get(resource) ?? new WeakMap<Uint8Array, Made>();
   known.set(resource, done);
-  // What is there now may have to go before the rest is made.
+  // Hold on to cached results, because they may be evicted before the rest are converted.
   const found = new Map(
     all.map((bytes) => [bytes, isFine(bytes) ? bytes : stillThere(done.get(bytes))]),
   );
   const missing = all.filter((bytes) => found.get(bytes) === undefined);
   if (missing.length > 0) {
-    const objects = missing.map((bytes) => parseOwnJson(decoder.decode(bytes)) as KubeObject); // as: served objects
+    // Safe because the bytes are serialized objects.
+    const objects = missing.map((bytes) => parseOwnJson(decoder.decode(bytes)) as KubeObject);
     const asked = converter.convert(objects, apiVersionOf(resource.group, resource.version));
     for (const [index, bytes] of missing.entries()) {
       const made = asked.then((converted) => {
-        const object = converted[index] as KubeObject; // as: as many as were given
+        // Safe because the converter returns one object per input.
+        const object = converted[index] as KubeObject;
         const printed = codec.print(object, Number(object.metadata.resourceVersion));
-        // A webhook may make much of little.
+        // Results count against the cache budget if the webhook made them much larger.
         const isPaid = !keepingRoom.has(bytes) && !isGrown(printed.length, bytes.length);
         done.set(bytes, isPaid ? { bytes: printed } : keepingRoom.keep(printed));
         return printed;

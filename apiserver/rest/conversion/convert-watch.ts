@@ -1,5 +1,5 @@
-// ConvertingSink: the events of a watch, converted on their way to the client. They go on in their order; while some are being
-// converted the watch waits.
+// Converts watch events on their way to the client, preserving their order. The watch is paused
+// while a conversion is pending.
 import { parseOwnJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { metadataText } from '../../apimachinery/json/metadata-offsets.js';
@@ -11,11 +11,11 @@ export interface Converted {
   readonly bytes: Uint8Array;
 }
 
-/** Undefined: none of them needs it. */
+/** Returns undefined if no entry needs conversion. */
 export type Convert = (entries: readonly Converted[]) => Promise<readonly Converted[]> | undefined;
 
 export interface Conversion {
-  /** Of the version that is asked for. */
+  /** The codec of the requested version. */
   readonly codec: Codec;
   readonly convert: Convert;
   readonly selects: ConvertedFields['selects'];
@@ -38,7 +38,7 @@ export class ConvertingSink implements WatchSink {
     const events = given.map((event) => (event.type === 'BOOKMARK' ? ofKind(event, codec) : event));
     const objects = events.filter(isOfObject).map(({ object }) => object);
     const converting = convert(objects);
-    // Nearly always, where the version that is stored is watched.
+    // The fast path, which nearly always applies to watches of the storage version.
     if (this.#sent === undefined && selects === undefined && converting === undefined)
       return this.#sink.send(events);
     const before = this.#sent;
@@ -81,12 +81,12 @@ export class ConvertingSink implements WatchSink {
       }
       if (made.length > 0 && !this.#sink.send(made)) await this.#sink.drained?.();
     } catch {
-      // The client begins anew, and hears why from its list.
+      // End the watch. The client relists and receives the error from that request.
       this.#sink.end();
     }
   }
 
-  /** How changed objects were, where the selection may have been another then. */
+  /** Converts the previous state of modified objects, which the selector may have matched. */
   async #before(
     events: readonly WatchFrameEvent[],
   ): Promise<ReadonlyMap<WatchFrameEvent, Converted>> {
@@ -98,7 +98,7 @@ export class ConvertingSink implements WatchSink {
     return new Map(changed.map(({ event, was }, index) => [event, converted[index] ?? was]));
   }
 
-  /** As Change.frameFor does it for objects that need no conversion. */
+  /** Applies the selector, as Change.frameFor does for objects that need no conversion. */
   #seen(
     { type }: WatchFrameEvent,
     object: Converted,
@@ -118,13 +118,18 @@ export class ConvertingSink implements WatchSink {
 
 const isOfObject = ({ type }: WatchFrameEvent): boolean => type !== 'ERROR' && type !== 'BOOKMARK';
 
-/** Go clients leave out a bookmark that is of another version than they watch, and wait for one that never comes. */
+/**
+ * Converts a bookmark to the watched version. Go clients ignore bookmarks of other versions and
+ * would wait forever.
+ */
 function ofKind(bookmark: WatchFrameEvent, codec: Codec): WatchFrameEvent {
   const text = new TextDecoder().decode(bookmark.object.bytes);
-  const object = parseOwnJson(text) as KubeObject; // as: it has the head of one
+  // Safe because a bookmark has an apiVersion, a kind and metadata.
+  const object = parseOwnJson(text) as KubeObject;
   const bytes = codec.print(object, Number(object.metadata.resourceVersion));
   return { ...bookmark, object: { bytes }, frames: new Map() };
 }
 
 const revisionOf = ({ bytes }: Converted): number =>
-  Number((parseOwnJson(metadataText(bytes)) as ObjectMeta).resourceVersion); // as: a served object's
+  // Safe because the bytes are a serialized object.
+  Number((parseOwnJson(metadataText(bytes)) as ObjectMeta).resourceVersion);

@@ -1,16 +1,19 @@
-// Field selectors where a webhook converts the objects: the fields of a version are there when its objects have been converted, so
-// what is stored is selected by the other ones first.
+// Splits a field selector for webhook conversion. Metadata fields are matched against the stored
+// objects, and version-specific fields after conversion.
 import { parseOwnJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import { textWithoutManagedFields } from '../../apimachinery/json/metadata-offsets.js';
-import { parseFieldSelector, type FieldSelector } from '../../apimachinery/selectors/field-selector.js';
+import {
+  parseFieldSelector,
+  type FieldSelector,
+} from '../../apimachinery/selectors/field-selector.js';
 import type { Resource } from '../../kinds/resource.js';
 import { checkField } from '../selector-predicate.js';
 
 export interface ConvertedFields {
-  /** What is asked of the objects as they are stored. */
+  /** The query to run against the stored objects. */
   readonly query: URLSearchParams;
-  /** Asked of each converted object; undefined: all are wanted. */
+  /** The filter for converted objects, or undefined if all match. */
   readonly selects: ((object: { readonly bytes: Uint8Array }) => boolean) | undefined;
 }
 
@@ -27,7 +30,8 @@ export function fieldsAfterConversion(resource: Resource, query: URLSearchParams
   return {
     query: others,
     selects: ({ bytes }) => {
-      const object = parseOwnJson(textWithoutManagedFields(bytes)) as KubeObject; // as: served objects
+      // Safe because the bytes are a serialized object.
+      const object = parseOwnJson(textWithoutManagedFields(bytes)) as KubeObject;
       const valueOf = (path: string): string => resource.selectableFields[path]?.(object) ?? '';
       return fields.matches(Object.fromEntries(paths.map((path) => [path, valueOf(path)])));
     },

@@ -1,5 +1,6 @@
-// Owners that wrote in another version of a custom resource: its webhook may call their fields something else, so what a write takes
-// from them is looked for in their version. Runs after the write's own version was settled (apiserver/patch/managed-fields/apply.ts).
+// Updates the ownership of managers that wrote another version of a custom resource. The webhook
+// may rename fields, so changes are computed in each manager's version. This runs after ownership
+// is updated for the request's own version.
 import { equalJson } from '../../apimachinery/json/json.js';
 import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
 import { isFromLongAnswer } from '../../apimachinery/json/large-value-marker.js';
@@ -8,7 +9,11 @@ import { askerOf } from '../../apimachinery/user-info.js';
 import type { Type } from '../../apimachinery/compiled-type.js';
 import { conflictError, conflictsOutside } from '../../patch/managed-fields/conflicts.js';
 import { bridgedManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.js';
-import { storedManagers, writeInSteps, type Managers } from '../../patch/managed-fields/managers.js';
+import {
+  storedManagers,
+  writeInSteps,
+  type Managers,
+} from '../../patch/managed-fields/managers.js';
 import {
   changesBetween,
   contested,
@@ -21,7 +26,7 @@ import { typeOf } from '../../schema/compile-type.js';
 import { ownableFields } from '../managed-fields.js';
 import type { WriteCall } from '../rest-deps.js';
 
-/** An apply that is not forced is refused where it changes what they own. */
+/** Throws a conflict if an apply without `force` changes fields that those managers own. */
 export async function settleOtherVersions(
   write: WriteCall,
   old: KubeObject,
@@ -41,7 +46,7 @@ export async function settleOtherVersions(
     const asked = converter.convert([before, after], apiVersion, {
       whom: askerOf(write.call.user),
     });
-    // Upstream lets no update fail for the sake of its owners.
+    // As in upstream, an update never fails because managedFields could not be computed.
     const converted = await (ownership === 'applied' ? asked : asked.catch(() => []));
     const [theirOld, theirNext] = converted;
     if (theirOld === undefined || theirNext === undefined) continue;

@@ -1,14 +1,19 @@
 // certificatesigningrequests/approval: only the conditions change here.
 import type { JsonObject } from '../../apimachinery/kube-object.js';
-import { stampConditions, validateApproval } from '../../kinds/certificates/certificate-signing-request.js';
+import {
+  stampConditions,
+  validateApproval,
+} from '../../kinds/certificates/certificate-signing-request.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { keepAllBut } from './status.js';
 
 export const approvalRules: UpdateRules = {
   isolate: (next, old) => {
     keepAllBut(next, old, ['status']);
-    const status = next['status'] as JsonObject | undefined; // as: schema-checked
-    const before = old['status'] as JsonObject | undefined; // as: the same
+    // Safe because the object was checked against its schema.
+    const status = next['status'] as JsonObject | undefined;
+    // Safe because the object was checked against its schema.
+    const before = old['status'] as JsonObject | undefined;
     const conditions = status?.['conditions'];
     next['status'] = { ...before };
     if (conditions === undefined) Reflect.deleteProperty(next['status'], 'conditions');

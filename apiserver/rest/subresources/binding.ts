@@ -1,5 +1,5 @@
-// pods/binding: a scheduler's decision. Sets spec.nodeName once, with the PodScheduled condition. The old
-// `bindings` resource is the same with the pod's name in the body.
+// pods/binding sets spec.nodeName once and adds the PodScheduled condition. The legacy `bindings`
+// resource does the same, with the Pod's name in the body.
 import type { AdmissionRequest } from '../../admission/chain.js';
 import { conflict, notFound, type Status } from '../../apimachinery/api-error.js';
 import {
@@ -11,12 +11,23 @@ import {
 import { cloneJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
-import { child, children, ensure, optionalText, text } from '../../kinds/validation/field-accessors.js';
+import {
+  child,
+  children,
+  ensure,
+  optionalText,
+  text,
+} from '../../kinds/validation/field-accessors.js';
 import { optionsOf, writeParameters } from '../query-options.js';
 import { checkOwnersName, readBody, settleNamespace } from '../read-body.js';
 import { callWith, type RestCall, type RestReply } from '../rest-request.js';
 import { placeOf, writeCall, type RestDeps } from '../rest-deps.js';
-import { uidMismatch, updateObject, type AdmissionView, type UpdateRules } from '../update-pipeline.js';
+import {
+  uidMismatch,
+  updateObject,
+  type AdmissionView,
+  type UpdateRules,
+} from '../update-pipeline.js';
 
 const bindingKind = {
   gvk: { group: '', version: 'v1', kind: 'Binding' },
@@ -44,7 +55,7 @@ export async function bindByBody(
   pods: Resource,
 ): Promise<RestReply> {
   const binding = await readBinding(rest, call);
-  // Webhooks and policies know this one as `bindings`, and not as a part of pods.
+  // Admission sees this request as the resource `bindings`, not as a subresource of pods.
   return bind(rest, call, pods, binding, { resource: call.resource, subresource: undefined });
 }
 
@@ -65,7 +76,7 @@ async function bind(
   const { name = '' } = binding.metadata;
   const target = isJsonObject(binding['target']) ? binding['target'] : {};
   const nodeName = checkTarget(name, target);
-  // The decision is about the pod that the scheduler saw, not about its successor of the same name.
+  // Bind the Pod that the scheduler saw, not a recreated Pod of the same name.
   const preconditions = {
     uid: optionalText(binding, 'metadata', 'uid'),
     resourceVersion: optionalText(binding, 'metadata', 'resourceVersion'),
@@ -88,7 +99,7 @@ async function bind(
         options: () => optionsOf('CreateOptions', call.query),
       },
       take: () => {
-        const spec = next['spec'] as JsonObject; // as: stored pods have one
+        const spec = next['spec'] as JsonObject; // Safe because a stored Pod always has a spec.
         spec['nodeName'] = checkTarget(name, child(object, 'target') ?? {});
         const { labels } = object.metadata;
         if (labels !== undefined) next.metadata.labels = { ...next.metadata.labels, ...labels };
@@ -150,7 +161,7 @@ function checkTarget(name: string, target: JsonObject): string {
   return typeof nodeName === 'string' ? nodeName : '';
 }
 
-/** What a refusal is about. */
+/** The resource named in conflict errors. */
 const bindings = { group: '', plural: 'pods/binding' };
 
 function assign(pod: KubeObject, nodeName: string, now: string): void {

@@ -1,9 +1,14 @@
-// Subresources that a kubelet or an endpoint would answer (log, exec, attach, port-forward, proxy). There is
-// none behind this server: the answers are those a real one gives when it cannot reach it.
+// Stubs for log, exec, attach, portforward and proxy. There is no kubelet or endpoint behind this
+// server, so they return the errors that kube-apiserver returns when it cannot reach one.
 import { refusal } from '../../auth/authorization/authorizer.js';
 import { askingSenders } from '../../auth/authorization/impersonation.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { ApiError, badRequest, forbidden, serviceUnavailable } from '../../apimachinery/api-error.js';
+import {
+  ApiError,
+  badRequest,
+  forbidden,
+  serviceUnavailable,
+} from '../../apimachinery/api-error.js';
 import type { GroupVersionKind, KubeObject } from '../../apimachinery/kube-object.js';
 import { children, text } from '../../kinds/validation/field-accessors.js';
 import { findObject } from '../verbs/get.js';
@@ -31,7 +36,7 @@ export async function connect(rest: RestDeps, call: RestCall): Promise<RestReply
   if (takesContainer.has(subresource ?? '')) checkContainer(call, object);
   const nodeName = text(object, 'spec', 'nodeName');
   if (nodeName === '') {
-    // What has not run has said nothing.
+    // An unscheduled Pod has no logs.
     if (subresource === 'log') return { type: 'nothing' };
     throw badRequest(`pod ${name} does not have a host assigned`);
   }
@@ -44,7 +49,7 @@ export async function connect(rest: RestDeps, call: RestCall): Promise<RestReply
 
 const streams: ReadonlySet<string | undefined> = new Set(['exec', 'attach', 'portforward']);
 
-/** A WebSocket begins with a GET, but who runs commands in a pod does not only read: he needs the right that a POST needs. */
+/** A WebSocket upgrade is a GET, but it can run commands, so it also requires the `create` verb. */
 async function demandCreate(rest: RestDeps, call: RestCall): Promise<void> {
   const { resource, subresource = '', namespace = '', name = '', user } = call;
   const { group, version, plural } = resource;
@@ -59,7 +64,7 @@ async function demandCreate(rest: RestDeps, call: RestCall): Promise<void> {
 
 const takesContainer: ReadonlySet<string> = new Set(['log', 'exec', 'attach']);
 
-/** The container that is meant: one that the Pod has, and the only one where none is named. */
+/** Checks that the named container exists, or that the Pod has only one if none is named. */
 function checkContainer({ name = '', query }: RestCall, pod: KubeObject): void {
   const lists = ['initContainers', 'containers', 'ephemeralContainers'];
   const names = lists
@@ -74,7 +79,7 @@ function checkContainer({ name = '', query }: RestCall, pod: KubeObject): void {
     throw badRequest(`container ${wanted} is not valid for pod ${name}`);
 }
 
-/** Who is behind a proxy may be named with a port, and a scheme before that: `https:name:443`. */
+/** Parses a proxy target, which may have a scheme and a port: `https:name:443`. */
 function targetOf({ resource, name: given = '' }: RestCall): { name: string; port: string } {
   const parts = given.split(':');
   const [scheme = '', name = '', port = ''] = parts.length === 3 ? parts : ['', ...parts];
@@ -83,7 +88,7 @@ function targetOf({ resource, name: given = '' }: RestCall): { name: string; por
   return { name, port };
 }
 
-/** Webhooks and policies may forbid a connection (`kubectl exec`) before anybody looks for the pod. */
+/** Runs admission before the Pod is looked up, so that webhooks and policies can deny a CONNECT. */
 async function admit(rest: RestDeps, call: RestCall): Promise<void> {
   const {
     resource,
@@ -119,7 +124,7 @@ async function admit(rest: RestDeps, call: RestCall): Promise<void> {
 
 const switches = ['stdin', 'stdout', 'stderr', 'tty'];
 
-/** PodExecOptions and its like: what the query says. */
+/** Builds PodExecOptions or a similar options object from the query. */
 function connectionOptions(kind: GroupVersionKind | undefined, query: URLSearchParams): KubeObject {
   const options: KubeObject = { kind: kind?.kind ?? '', apiVersion: 'v1', metadata: {} };
   for (const name of switches)

@@ -1,9 +1,12 @@
-// pods/eviction: a delete that asks the disruption budgets first. A budget with nothing left answers 429; one
-// with room gives up one disruption in the very transaction in which the pod goes.
+// pods/eviction deletes a Pod subject to its PodDisruptionBudget (PDB). An exhausted PDB returns
+// 429. Otherwise the PDB is decremented in the same transaction that deletes the Pod.
 import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import { isJsonObject, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
-import { labelSelectorFrom, type LabelSelector } from '../../apimachinery/selectors/label-selector.js';
+import {
+  labelSelectorFrom,
+  type LabelSelector,
+} from '../../apimachinery/selectors/label-selector.js';
 import { child, children, integer, text } from '../../kinds/validation/field-accessors.js';
 import type { StoredEntry } from '../../storage/cache/entry.js';
 import type { Slices } from '../../../runtime/scheduler/work-budget.js';
@@ -19,7 +22,7 @@ import { cacheOf, type RestDeps } from '../rest-deps.js';
 const evictionKind = {
   gvk: { group: 'policy', version: 'v1', kind: 'Eviction' },
   schemaName: 'io.k8s.api.policy.v1.Eviction',
-  // The version of evictions outlives its group version: fabric8's client for Java sends it.
+  // This API version is no longer served, but the fabric8 Java client still sends it.
   olderVersion: 'policy/v1beta1',
 };
 
@@ -31,7 +34,7 @@ export async function evict(rest: RestDeps, call: RestCall): Promise<RestReply> 
   checkOwnersName(call, eviction, 'Eviction');
   const wanted = await deletionOf(call, eviction);
   const options = { ...wanted, isDryRun: wanted.isDryRun || parameters.isDryRun };
-  // A pod that does not answer to a budget takes nothing from one, so a newer state of it must be judged anew.
+  // Evaluated on each attempt, because a newer state of the Pod may be subject to a PDB.
   const guards = async (pod?: KubeObject): Promise<readonly Guard[]> =>
     pod === undefined || mayIgnoreBudgets(pod) ? [] : spendBudget(rest, call, pod);
   const asked = {
@@ -50,7 +53,7 @@ export async function evict(rest: RestDeps, call: RestCall): Promise<RestReply> 
   };
 }
 
-/** KEP-3329: why the pod fails soon. */
+/** Adds the DisruptionTarget condition (KEP-3329). */
 const note = (pod: KubeObject, now: string): void => {
   const status = child(pod, 'status');
   const others = children(status, 'conditions').filter(
@@ -72,7 +75,7 @@ function deletionOf(call: RestCall, eviction: KubeObject): Promise<DeleteOptions
   return deleteOptions(callWith(call, { value: isJsonObject(options) ? options : {} }));
 }
 
-/** Finished, not yet running or already leaving: evicting it disrupts nothing. */
+/** Evicting a finished, pending or terminating Pod is not a disruption. */
 function mayIgnoreBudgets(pod: KubeObject): boolean {
   const status = pod['status'];
   const phase = isJsonObject(status) ? status['phase'] : undefined;
@@ -84,7 +87,7 @@ function mayIgnoreBudgets(pod: KubeObject): boolean {
   );
 }
 
-/** One disruption of the budget that covers the pod, spent in the transaction that deletes it. */
+/** Returns the preconditions and the write that decrement the Pod's PDB along with the deletion. */
 async function spendBudget(
   rest: RestDeps,
   call: RestCall,
@@ -94,7 +97,7 @@ async function spendBudget(
   if (budgets === undefined) return [];
   const cache = cacheOf(rest, budgets);
   await cache.ready({ type: 'fresh' });
-  // A budget that is made or changed meanwhile may cover the pod.
+  // A PDB that is created or changed concurrently may match the Pod.
   const below = rest.layout.prefix(budgets, call.namespace);
   const asSeen: Condition = { below, revision: cache.revision };
   const [entry, another] = await covering(cache.all(call.namespace), pod, cache.slices);
@@ -113,7 +116,7 @@ async function spendBudget(
   return [{ ...held, also: [{ type: 'put', key: encodeKey(key), value }] }];
 }
 
-/** Of each budget for as long as it stays as it is: to read thousands takes tens of milliseconds. */
+/** Caches each PDB's selector, because parsing thousands of PDBs takes tens of milliseconds. */
 const selectors = new WeakMap<StoredEntry, LabelSelector>();
 
 async function covering(
@@ -140,7 +143,9 @@ const isReady = (pod: KubeObject): boolean =>
     (condition) => condition['type'] === 'Ready' && condition['status'] === 'True',
   );
 
-/** An unready pod disrupts nobody when it goes, if the budget says so or is met without it (KEP-3017). */
+/**
+ * An unready Pod may be evicted if the policy allows it or the PDB is met without it (KEP-3017).
+ */
 function letsUnreadyGo(budget: KubeObject): boolean {
   if (text(child(budget, 'spec'), 'unhealthyPodEvictionPolicy') === 'AlwaysAllow') return true;
   const status = child(budget, 'status');

@@ -1,5 +1,5 @@
-// namespaces/finalize: the only way to change spec.finalizers. When the last one goes from a namespace that is
-// being deleted, the update flow removes the namespace itself.
+// namespaces/finalize is the only way to change spec.finalizers. Removing the last one from a
+// terminating namespace deletes the namespace.
 import { finalizerErrors } from '../../kinds/core/namespace.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { keepAllBut } from './status.js';

@@ -1,4 +1,4 @@
-// The query of pods/log (PodLogOptions). It is judged before anybody looks for the Pod.
+// Validates the query of pods/log (PodLogOptions), before the Pod is looked up.
 import { badRequest } from '../../apimachinery/api-error.js';
 import {
   forbiddenField,
@@ -9,7 +9,7 @@ import {
 import { timeError } from '../../apimachinery/time.js';
 import { readInteger } from '../query-options.js';
 
-/** Throws 400 for what cannot be read, 422 for what is not allowed. */
+/** Throws 400 for an unparsable value and 422 for an invalid one. */
 export function checkLogOptions(podName: string, query: URLSearchParams): void {
   const sinceSeconds = readInteger(query, 'sinceSeconds');
   const sinceTime = query.get('sinceTime');

@@ -9,7 +9,7 @@ import { difference } from '../../kinds/validation/diff.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { keepAllBut, keepMetadata } from './status.js';
 
-// as (both): schema-checked before any rule runs
+// Both assertions are safe because the Pod is checked against its schema before any rule runs.
 const specOf = (pod: KubeObject): JsonObject => (pod['spec'] ?? {}) as JsonObject;
 const listOf = (spec: JsonObject, name: string): readonly JsonObject[] =>
   (spec[name] ?? []) as JsonObject[];
@@ -34,7 +34,7 @@ export const ephemeralContainersRules: UpdateRules = {
   ownership: 'record',
 };
 
-/** They can be added, never changed or taken away. */
+/** Ephemeral containers can be added, but not changed or removed. */
 function keepsExisting(next: KubeObject, old: KubeObject): FieldError[] {
   const field = 'spec.ephemeralContainers';
   const now = new Map(

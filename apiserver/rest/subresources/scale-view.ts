@@ -1,5 +1,5 @@
-// A workload as a Scale: where its replicas and its selector are. Built-in kinds have them in the usual places, a
-// custom resource where its definition says.
+// Converts between a workload and its Scale. Built-in kinds use fixed paths for the replicas and
+// the selector, and custom resources use the paths in their CRD.
 import { internalError } from '../../apimachinery/api-error.js';
 import {
   isJsonObject,
@@ -8,11 +8,14 @@ import {
   type KubeObject,
   type ManagedFieldsEntry,
 } from '../../apimachinery/kube-object.js';
-import { parentManagedFields, scaleManagedFields } from '../../patch/managed-fields/scale-fields.js';
+import {
+  parentManagedFields,
+  scaleManagedFields,
+} from '../../patch/managed-fields/scale-fields.js';
 import type { Resource } from '../../kinds/resource.js';
 import { membersOfPath, valueAtPath } from '../../crd/scale-paths.js';
 
-/** As a client reads it. */
+/** Returns the Scale that a read responds with. */
 export function scaleOf(parent: KubeObject, resource: Resource): KubeObject {
   if (!hasReplicas(parent, resource)) {
     const path = JSON.stringify(resource.scale?.specReplicasPath);
@@ -21,18 +24,18 @@ export function scaleOf(parent: KubeObject, resource: Resource): KubeObject {
   return scaleWith(parent, resource);
 }
 
-/** Only custom resources may lack them. */
+/** Only custom resources can lack the replicas field. */
 export const hasReplicas = (parent: KubeObject, { scale }: Resource): boolean =>
   scale === undefined || valueAtPath(parent, scale.specReplicasPath) !== undefined;
 
-/** As a write finds it: with who owns the replicas, and also where there are none yet. 0 is left out, as Go does. */
+/** Returns the Scale that a write starts from, with managedFields. The replicas may be unset. */
 export function scaleToChange(parent: KubeObject, resource: Resource): KubeObject {
   const path = resource.scale?.specReplicasPath ?? usualPath;
   const managedFields = scaleManagedFields(ownersOf(parent, resource), path);
   return scaleWith(parent, resource, { managedFields });
 }
 
-/** Who owns what takes longest to find out, and readers are not told. */
+/** managedFields are the slowest part to compute, so reads omit them. */
 function scaleWith(parent: KubeObject, { scale }: Resource, owners: object = {}): KubeObject {
   const { name, namespace, uid, resourceVersion, creationTimestamp } = parent.metadata;
   const path = scale?.specReplicasPath ?? usualPath;
@@ -45,7 +48,8 @@ function scaleWith(parent: KubeObject, { scale }: Resource, owners: object = {})
   return {
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
-    metadata: metadata as KubeObject['metadata'], // as: undefined members print as absent
+    // Safe because undefined fields are not serialized.
+    metadata: metadata as KubeObject['metadata'],
     spec: replicas === undefined || replicas === 0 ? {} : { replicas },
     status: {
       replicas: valueAtPath(parent, scale?.statusReplicasPath ?? '.status.replicas') ?? 0,
@@ -69,7 +73,7 @@ export function setReplicas(parent: KubeObject, { scale }: Resource, replicas: n
   at[last] = replicas;
 }
 
-/** Whoever owns the replicas in the Scale, by its managedFields, owns them in the parent. */
+/** Copies the ownership of the replicas from the Scale's managedFields to the parent. */
 export function setOwners(
   parent: KubeObject,
   resource: Resource,
@@ -84,14 +88,14 @@ export function setOwners(
   else metadata.managedFields = owners;
 }
 
-/** Whoever wrote in a version that the definition has no more is forgotten: nobody can say where its replicas are. */
+/** Drops the managers of versions that the CRD no longer has, whose replicas path is unknown. */
 const ownersOf = (
   { metadata }: KubeObject,
   { apiVersions }: Resource,
 ): readonly ManagedFieldsEntry[] | undefined =>
   metadata.managedFields?.filter(({ apiVersion }) => apiVersions?.has(apiVersion ?? '') !== false);
 
-/** A selector as kubectl would take it after -l; replication controllers have a plain map. */
+/** Formats a selector as for `kubectl -l`. A ReplicationController's selector is a plain map. */
 function selectorText(selector: JsonObject[string]): string {
   if (!isJsonObject(selector)) return '';
   const isPlain =

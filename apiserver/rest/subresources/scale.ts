@@ -1,5 +1,5 @@
-// /scale: the replica count of a workload as an autoscaling/v1 Scale. Reading makes one from the parent; writing
-// changes the parent's spec.replicas and nothing else, by the parent's own rules.
+// /scale exposes a workload's replica count as an autoscaling/v1 Scale. A write changes only the
+// parent's replicas and goes through the parent's validation.
 import { badRequest, methodNotSupported, notFound } from '../../apimachinery/api-error.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
 import { cloneJson, stringifyJson } from '../../apimachinery/json/json.js';
@@ -24,7 +24,12 @@ import { checkName, readBody, settleNamespace, typed } from '../read-body.js';
 import type { RestCall, RestReply } from '../rest-request.js';
 import type { Resource } from '../../kinds/resource.js';
 import { placeOf, writeCall, type RestDeps, type WriteCall } from '../rest-deps.js';
-import { mainRules, updateObject, type AdmissionView, type UpdateRules } from '../update-pipeline.js';
+import {
+  mainRules,
+  updateObject,
+  type AdmissionView,
+  type UpdateRules,
+} from '../update-pipeline.js';
 import { hasReplicas, scaleOf, scaleToChange, setOwners, setReplicas } from './scale-view.js';
 
 const scaleKind = {
@@ -64,7 +69,7 @@ async function patch(rest: RestDeps, call: RestCall): Promise<RestReply> {
   return change(write, (scaled) => applyTo(write, scaled, patching, scaleKind), 'applied');
 }
 
-/** `ask`: from the Scale as it is to the one the client wants. */
+/** `toDesired` maps the current Scale to the one that the client requests. */
 async function change(
   write: WriteCall,
   ask: (scaled: KubeObject) => Promise<KubeObject> | KubeObject,
@@ -80,7 +85,7 @@ async function change(
       take: () => {
         const replicas = replicasOf(object, resource);
         setReplicas(next, resource, replicas);
-        // A Scale leaves out a 0, so nobody owns one that an update has brought.
+        // A Scale omits zero replicas, so an update to zero leaves the field unowned.
         const wasZero = hasReplicas(old, resource) && replicasOf(before, resource) === 0;
         if (ownership === 'record' && replicas === 0 && !wasZero) setOwners(next, resource, []);
       },
@@ -96,7 +101,8 @@ async function change(
       const next = cloneJson(current.object);
       const { uid, resourceVersion } = asked.metadata;
       next.metadata.uid = uid ?? '';
-      // A Scale without a version takes the object as it is, even where a PUT must name one.
+      // A Scale without a resourceVersion is an unconditional update, even if the kind forbids
+      // those.
       if ((resourceVersion ?? '') !== '') next.metadata.resourceVersion = resourceVersion ?? '';
       setReplicas(next, resource, replicasOf(asked, resource));
       if (ownership === 'applied') setOwners(next, resource, asked.metadata.managedFields);
@@ -128,14 +134,14 @@ async function patchScale(
     const scaleType = typeOf(scaleKind.schemaName, rest.types);
     return turns.run(applyStrategicMergePatch(scaled, objectPatch(value, type), scaleType));
   });
-  const copy = cloneJson(result) as JsonObject; // as: a patched object, checked next
+  const copy = cloneJson(result) as JsonObject; // Safe because the patched object is checked next.
   const patched = { target: scaled, isStrategic: type === 'strategic', patch: value, result: copy };
   return readPatched(patched, () =>
     typed(rest, call, scaleKind, { value: copy, duplicates, fieldValidation }),
   );
 }
 
-/** Stands in the Scale of an object without replicas. Who leaves it there has not said how many there shall be. */
+/** A sentinel for a parent without replicas. If a write leaves it in place, no count was set. */
 const noReplicas = -(2 ** 31);
 
 function scaleToAsk(parent: KubeObject, resource: Resource): KubeObject {
@@ -143,7 +149,7 @@ function scaleToAsk(parent: KubeObject, resource: Resource): KubeObject {
   return hasReplicas(parent, resource) ? scaled : { ...scaled, spec: { replicas: noReplicas } };
 }
 
-/** None are 0: a Scale does not tell the two apart. */
+/** Unset replicas count as 0, because a Scale does not distinguish the two. */
 function replicasOf(asked: KubeObject, resource: Resource): number {
   const { scale: custom } = resource;
   const spec = isJsonObject(asked['spec']) ? asked['spec'] : {};

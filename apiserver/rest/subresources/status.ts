@@ -1,5 +1,5 @@
-// /status: what controllers report. Of the object it changes status only; most built-in kinds also take some metadata
-// here, as in kube-apiserver, custom ones nothing else.
+// /status updates an object's status. As in kube-apiserver, most built-in kinds also accept some
+// metadata changes here, while custom resources do not.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../rest-deps.js';
@@ -26,7 +26,7 @@ export function statusRules(rest: RestDeps, resource: Resource): UpdateRules {
   };
 }
 
-/** Everything but metadata and `members` goes back to what it was. */
+/** Resets every top-level field except metadata and `fields` to its old value. */
 export function keepAllBut(next: KubeObject, old: KubeObject, members: readonly string[]): void {
   for (const name of new Set([...Object.keys(next), ...Object.keys(old)])) {
     if (name === 'metadata' || members.includes(name)) continue;
@@ -35,7 +35,7 @@ export function keepAllBut(next: KubeObject, old: KubeObject, members: readonly 
   }
 }
 
-/** Who owns what is not the caller's to keep. */
+/** Resets the metadata to its old value, except for managedFields. */
 export function keepMetadata(next: KubeObject, old: KubeObject): void {
   const { managedFields } = next.metadata;
   next.metadata = { ...old.metadata };

@@ -1,5 +1,5 @@
-// Subresources: which one, and what each lets through. Those that are a view of the parent object are update
-// rules; the others have a file of their own.
+// Dispatches subresource requests. Subresources that are views of the parent object are defined by
+// UpdateRules, and the others have their own handlers.
 import { ownValue } from '../../apimachinery/json/json.js';
 import { ApiError, methodNotSupported } from '../../apimachinery/api-error.js';
 import { get } from '../verbs/get.js';

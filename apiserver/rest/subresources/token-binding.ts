@@ -1,22 +1,26 @@
-// What a token is bound to: it is good as long as this very object is there.
+// Resolves the objects that a token is bound to. The token is valid only while they exist.
 import type { ClaimedObject } from '../../auth/authentication/service-account/claims.js';
 import { optionalText, text } from '../../kinds/validation/field-accessors.js';
 import { badRequest, conflict, notFound } from '../../apimachinery/api-error.js';
 import { ownValue } from '../../apimachinery/json/json.js';
-import { parseApiVersion, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
+import {
+  parseApiVersion,
+  type JsonObject,
+  type KubeObject,
+} from '../../apimachinery/kube-object.js';
 import type { RestCall } from '../rest-request.js';
 import { cacheOf, pathOf, type RestDeps } from '../rest-deps.js';
 
 export interface Bound {
   readonly pod?: ClaimedObject;
-  /** Of the Pod, or the one that was asked for. */
+  /** The Pod's Node, or the Node named in the request. */
   readonly node?: ClaimedObject;
   readonly secret?: ClaimedObject;
 }
 
 const plurals: Readonly<Record<string, string>> = { Pod: 'pods', Secret: 'secrets', Node: 'nodes' };
 
-/** Of core/v1, as the store has it now. */
+/** Reads a core/v1 object with a consistent read. */
 export async function findCore(
   rest: RestDeps,
   plural: string,
@@ -61,7 +65,7 @@ export async function boundObjects(
   return { pod: bound, ...(await nodeOf(rest, found)) };
 }
 
-/** Where the Pod runs; a Node may be gone, or not be there yet. */
+/** Returns the Pod's Node. Its UID is empty if the Node does not exist. */
 async function nodeOf(rest: RestDeps, pod: KubeObject): Promise<Pick<Bound, 'node'>> {
   const name = optionalText(pod, 'spec', 'nodeName') ?? '';
   if (name === '') return {};

@@ -1,9 +1,13 @@
-// serviceaccounts/token: a token for an account, which may be bound to a Pod, a Secret or a Node and end with it. What was asked
-// for comes back with the token; nothing is stored. Read next: apiserver/auth/authentication/service-account/token-authenticator.ts.
+// serviceaccounts/token issues a ServiceAccount token, optionally bound to a Pod, Secret or Node.
+// The response echoes the request with the token, and nothing is stored.
 import type { AdmissionRequest } from '../../admission/chain.js';
 import { child, integer, texts } from '../../kinds/validation/field-accessors.js';
 import { conflict, notFound } from '../../apimachinery/api-error.js';
-import { invalid, invalidObject, type FieldError } from '../../apimachinery/validation/field-error.js';
+import {
+  invalid,
+  invalidObject,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
@@ -19,7 +23,9 @@ const tokenRequest = { gvk, schemaName: 'io.k8s.api.authentication.v1.TokenReque
 const hourSeconds = 3600;
 const secondsMin = 600;
 const secondsMax = 2 ** 32;
-/** What admission asks for on behalf of Pods: seven seconds more than anybody would. */
+/**
+ * The expiration that admission sets on projected tokens. The extra seven seconds identify them.
+ */
 const ofPodsSeconds = hourSeconds + 7;
 const yearSeconds = 365 * 24 * hourSeconds;
 
@@ -27,7 +33,8 @@ export async function createToken(rest: RestDeps, call: RestCall): Promise<RestR
   const { fieldValidation, isDryRun } = writeParameters(call.query, 'CreateOptions');
   const request = await readBody(rest, call, tokenRequest, fieldValidation);
   settleNamespace(call, request);
-  const spec = (request['spec'] ??= {}) as JsonObject; // as: checked by its schema
+  // Safe because the request was checked against its schema.
+  const spec = (request['spec'] ??= {}) as JsonObject;
   spec['expirationSeconds'] ??= hourSeconds;
   const admitted = admissionOf(call, request, isDryRun);
   await rest.admission.mutate(admitted);
@@ -65,14 +72,14 @@ const admissionOf = (
   options: () => optionsOf('CreateOptions', query),
 });
 
-/** A request may say which account it is for, and then must say the one of the URL. */
+/** The name is optional, but must match the URL if it is set. */
 function nameError({ metadata }: KubeObject, expected: string): FieldError | undefined {
   const { name = '' } = metadata;
   if (name === '' || name === expected) return undefined;
   return invalid('metadata.name', name, 'must match the service account name if specified');
 }
 
-/** Who says which account he means gets nothing for another one of that name. */
+/** If the request has a UID, no token is issued for a recreated ServiceAccount of the same name. */
 function checkUid({ metadata }: KubeObject, name: string, uid: string): void {
   const { uid: asked = '' } = metadata;
   if (asked === '' || asked === uid) return;
@@ -90,7 +97,7 @@ function refuse(error: FieldError | undefined, name: string): void {
   if (error !== undefined) throw invalidObject(gvk, name, [error]);
 }
 
-/** Shortens `spec` to what is allowed. */
+/** Issues the token, lowering `spec.expirationSeconds` to the configured maximum. */
 async function issue(
   { accountTokens, clock, newUid }: RestDeps,
   { warn, annotate }: RestCall,

@@ -1,5 +1,5 @@
-// Server-side apply as the verbs see it: the configuration a client sent, checked against the URL and merged into
-// the live object. Who owns what afterwards: apiserver/patch/managed-fields/apply.ts.
+// Server-side apply: checks the applied configuration against the URL and merges it into the live
+// object. Ownership is computed in patch/managed-fields/apply.ts.
 import { badRequest } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import {
@@ -19,13 +19,13 @@ import type { RestCall } from '../rest-request.js';
 import type { WriteCall } from '../rest-deps.js';
 import { refuseUnstorable } from '../size-limits.js';
 
-/** What a client applies. */
+/** The applied configuration. */
 export interface Configuration {
   readonly value: Json;
   readonly duplicates: readonly string[];
 }
 
-/** A configuration is a whole (partial) object: it must say what it is and agree with the URL. */
+/** Checks that the configuration's apiVersion, kind and name match the URL. */
 export function checkConfiguration(call: RestCall, value: Json, { gvk }: BodyKind): void {
   if (!isJsonObject(value))
     throw badRequest(
@@ -50,7 +50,7 @@ export function checkConfiguration(call: RestCall, value: Json, { gvk }: BodyKin
   }
 }
 
-/** `live` with the configuration merged in, its managedFields included. */
+/** Returns `live` merged with the configuration, with updated managedFields. */
 export async function applyTo(
   write: WriteCall,
   live: KubeObject | undefined,
@@ -60,7 +60,8 @@ export async function applyTo(
   const { rest, call, parameters, manager, now, turns } = write;
   await turns.next();
   refuseUnstorable(value, call.body.length);
-  const configuration = cloneJson(value) as JsonObject as KubeObject; // as: checkConfiguration saw an object
+  // Safe because checkConfiguration verified that the value is an object.
+  const configuration = cloneJson(value) as JsonObject as KubeObject;
   const metadata = isJsonObject(configuration['metadata']) ? configuration.metadata : {};
   configuration.metadata = metadata;
   metadata.name ??= call.name ?? '';

@@ -1,4 +1,4 @@
-// POST: an object that was not there. Also the second half of a PUT or an apply that finds nothing.
+// Handles POST, and the creation of a missing object by PUT or apply.
 import { demandAlso } from '../../auth/authorization/impersonation.js';
 import type { AdmissionRequest } from '../../admission/chain.js';
 import {
@@ -40,10 +40,10 @@ async function readNew({ rest, call, parameters }: WriteCall): Promise<KubeObjec
   return object;
 }
 
-/** A fresh copy of what the caller sent, since every try works on one of its own. */
+/** Returns a fresh copy of the request's object, because each attempt mutates its own. */
 export type ReadNew = (write: WriteCall) => Promise<KubeObject> | KubeObject;
 
-/** `ownership` 'applied': managedFields are there already. */
+/** An `ownership` of 'applied' means that managedFields are already set. */
 export async function createObject(
   write: WriteCall,
   read: ReadNew,
@@ -55,7 +55,7 @@ export async function createObject(
     let made: string | undefined;
     const suffix = (): string => (made ??= nameSuffix(rest.random));
     const first = await prepare(write, object, ownership, suffix);
-    // Admission may have given it another name.
+    // Admission may have changed the name.
     const { namespace, name = '', generateName = '' } = object.metadata;
     const isGenerated = made !== undefined && name === generatedName(generateName, made);
     const make = async (attempt: number): Promise<GuardedWrite> => {
@@ -76,7 +76,10 @@ export async function createObject(
   }
 }
 
-/** Of what somebody wants to change and nobody has made. Whoever may only change things makes none this way. */
+/**
+ * Creates the object when a PUT or an apply targets one that does not exist. Also checks the
+ * `create` verb, so that `update` or `patch` permission alone cannot create objects.
+ */
 export async function createMissing(
   write: WriteCall,
   read: ReadNew,
@@ -87,7 +90,7 @@ export async function createMissing(
   const { user, namespace = '', name = '' } = call;
   const place = { group, version, plural, subresource: '', namespace, name };
   const readPermitted: ReadNew = async () => {
-    // It may say that it is meant for one that was there: that comes first.
+    // Read first, so that a UID conflict takes precedence over the authorization error.
     const object = await read(write);
     await demandAlso(rest.authorizer, { user, verb: 'create', resource: place, path: '' });
     return object;
@@ -103,8 +106,8 @@ const generatedName = (prefix: string, suffix: string): string =>
   prefix.slice(0, nameMax - suffixLength) + suffix;
 
 /**
- * Admission, the kind's rules and its claims; and what of it must still hold when the object is written.
- * `suffix`: of the name that one with a generateName gets.
+ * Runs admission, validation and allocation, and returns the object with its write preconditions.
+ * `suffix` returns the random suffix for generateName.
  */
 async function prepare(
   write: WriteCall,
@@ -158,7 +161,7 @@ async function prepare(
   });
   if (turns.isLarge) await turns.next();
 
-  // Said last, and not to dry runs: it is the store that has no use for it.
+  // Upstream checks this in the storage layer, so it comes last and is skipped for dry runs.
   if (version !== '' && version !== '0' && !parameters.isDryRun) {
     throw badRequest('resourceVersion should not be set on objects to be created');
   }
@@ -169,8 +172,8 @@ async function prepare(
 }
 
 /**
- * Others may change all of a new object but where it lies and what only the server may say. They see it before it has a uid, a time of
- * creation, and a name of the server's making.
+ * Runs mutating admission, which cannot change the namespace or server-managed metadata. The UID,
+ * creationTimestamp and generated name are assigned afterwards.
  */
 async function mutate(
   { rest, call, now, turns }: WriteCall,
@@ -195,7 +198,7 @@ function setServerFields(write: WriteCall, object: KubeObject): void {
   if (resource.hasGeneration) object.metadata.generation = 1;
 }
 
-/** The definition of a custom resource must outlive the creation of an instance. */
+/** Rejects the creation of a custom resource whose CRD is terminating or deleted. */
 function refuseTerminating(resource: Resource, name: string): void {
   if (resource.definition === undefined) return;
   const state = resource.definition();
@@ -204,7 +207,7 @@ function refuseTerminating(resource: Resource, name: string): void {
   if (state.isTerminating) throw forbidden(resource, name, why);
 }
 
-/** What only the server may say about a new object. */
+/** Removes the server-managed metadata from a new object. */
 export function wipeMetadata({ metadata }: KubeObject): void {
   delete metadata.resourceVersion;
   delete metadata['selfLink'];

@@ -1,5 +1,5 @@
-// DELETE of a collection: every selected object by the rules of a single delete. What vanishes meanwhile is no
-// failure; the first real one ends it. The reply is the list of what was there.
+// Deletes each selected object as a single DELETE would, and returns the deleted objects. NotFound
+// is ignored, and any other error ends the request.
 import { ApiError } from '../../apimachinery/api-error.js';
 import { parseOwnJson } from '../../apimachinery/json/json.js';
 import type { ObjectMeta } from '../../apimachinery/kube-object.js';
@@ -34,7 +34,7 @@ export async function removeCollection(
     call.signal.throwIfAborted();
     try {
       const { namespace: place, name } = entry;
-      // The request names none of them, and so admission is told no name.
+      // The request has no name, so admission receives an empty one.
       const removal = { namespace: place, name, options, asked: { name: '' } };
       await removeObject(rest, call, removal);
       isRemoved[index] = true;
@@ -68,15 +68,17 @@ async function storedPage(
     limit: Math.max(parameters.limit, 0),
     continueToken: parameters.continueToken,
   });
-  return { ...page, entries: page.entries as readonly FoundEntry[] }; // as: the pages of one cache are its entries
+  // Safe because a page of this cache contains its entries.
+  return { ...page, entries: page.entries as readonly FoundEntry[] };
 }
 
-/** Selected as a webhook converts them: when it fails nothing is deleted. */
+/** Lists through the conversion webhook, so nothing is deleted if conversion fails. */
 async function convertedPage(handler: Rest, call: RestCall): Promise<Found> {
   const reply = await handler.handle(callWith(call, { verb: 'list' }));
   if (reply.type !== 'list') throw new Error(`a list was answered with a ${reply.type}`);
   const entries = reply.page.entries.map(({ bytes }) => {
-    const { name = '', namespace } = parseOwnJson(metadataText(bytes)) as ObjectMeta; // as: a served object's
+    // Safe because the bytes are a serialized object.
+    const { name = '', namespace } = parseOwnJson(metadataText(bytes)) as ObjectMeta;
     return { name, namespace, sizeBytes: bytes.length, bytes };
   });
   return { ...reply.page, entries };

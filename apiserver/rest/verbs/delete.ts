@@ -1,5 +1,5 @@
-// DELETE: at once, or marked and left to whoever has to let go first: finalizers (also those that a propagation
-// policy asks for), a kubelet within the grace period, the namespace cleaner.
+// Handles DELETE. The object is removed immediately, or marked as terminating if it has finalizers
+// or a grace period, or is a namespace with content to clean up.
 import type { AdmissionRequest } from '../../admission/chain.js';
 import { conflict, forbidden, notFound, type Status } from '../../apimachinery/api-error.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
@@ -30,7 +30,7 @@ export async function remove(rest: RestDeps, call: RestCall): Promise<RestReply>
   if (isGone && resource.returnsDeletedObject !== true) {
     return { type: 'status', code: 200, status: success(resource, name, written.object) };
   }
-  // Upstream says "accepted" only to those who use the deprecated option.
+  // Upstream returns 202 only to clients that use the deprecated orphanDependents option.
   const code = !isGone && options.orphanDependents === false ? 202 : 200;
   return { type: 'object', code, entry: written, isGone };
 }
@@ -47,9 +47,9 @@ export interface Removal {
   readonly namespace: string | undefined;
   readonly name: string;
   readonly options: DeleteOptions;
-  /** What is said of the object when it has to wait before it goes. */
+  /** Mutates the object when it is marked as terminating rather than removed. */
   readonly note?: (object: KubeObject, now: string) => void;
-  /** What admission is asked about in place of the deletion. */
+  /** Overrides for the admission request, as an eviction needs. */
   readonly asked?: Partial<AdmissionRequest>;
 }
 
@@ -84,7 +84,7 @@ export async function removeObject(
         ...asked,
       };
       await rest.admission.mutate(admitted);
-      // Nobody is asked about the deletion of what is not meant.
+      // Check preconditions first, so that validating admission only sees the intended object.
       checkPreconditions(resource, current.object, options);
       await rest.admission.validate(admitted);
       const turns = new Turns(current.sizeBytes, call);
@@ -118,22 +118,24 @@ function decideRemoval(
   else delete object.metadata.finalizers;
   if (isNamespace(resource)) markTerminating(object);
   if (isFinished(object)) {
-    // What somebody else might have had to let go is shown as marked, even if it need not wait.
+    // Kinds with graceful deletion are returned with a deletionTimestamp even if removed at once.
     const isMarked = wasMarked || resource.strategy.graceSeconds !== undefined;
     return { type: 'delete', object: isMarked ? object : old };
   }
-  // A second delete that changes nothing writes nothing: controllers repeat theirs.
+  // A repeated delete that changes nothing is a no-op, because controllers retry deletes.
   return wasMarked && equalJson(object, old) ? { type: 'unchanged' } : { type: 'put', object };
 }
 
-/** Deleting changes metadata and status; all else is shared with the stored object. */
+/**
+ * Copies metadata and status, which deletion mutates, and shares the rest with the stored object.
+ */
 function withOwnState(old: KubeObject): KubeObject {
   const object: KubeObject = { ...old, metadata: { ...old.metadata } };
   if (old['status'] !== undefined) object['status'] = cloneJson(old['status']);
   return object;
 }
 
-/** Sets deletionTimestamp and grace. A kind without grace gets 0: it waits for finalizers only. */
+/** Sets deletionTimestamp and the grace period, which is 0 for kinds without graceful deletion. */
 function markForDeletion(
   resource: Resource,
   object: KubeObject,
@@ -148,7 +150,7 @@ function markForDeletion(
   return 'marked';
 }
 
-/** A second delete may only shorten what is left; 'pending' changes nothing. */
+/** A repeated delete may only shorten the grace period. 'pending' means that nothing changed. */
 function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): 'marked' | 'pending' {
   const left = metadata.deletionGracePeriodSeconds ?? 0;
   if (left === 0) return 'marked';
@@ -163,7 +165,7 @@ function shortenGrace(metadata: ObjectMeta, options: DeleteOptions): 'marked' | 
 const orphan = 'orphan';
 const foreground = 'foregroundDeletion';
 
-/** The garbage collector's finalizers: exactly the one the policy asks for; without a policy, what is there stays. */
+/** Sets the garbage collector's finalizer for the policy. Without one, finalizers are unchanged. */
 function propagationFinalizers(
   current: readonly string[],
   { propagation, orphanDependents }: DeleteOptions,
@@ -181,7 +183,7 @@ function propagationFinalizers(
   return [...others, policy === 'Orphan' ? orphan : foreground];
 }
 
-/** Nothing depends on events, and they go at once, whatever is asked for. */
+/** Events have no dependents, so propagation policies add no finalizer to them. */
 const isEvent = ({ group, plural }: Resource): boolean =>
   plural === 'events' && (group === '' || group === 'events.k8s.io');
 
@@ -201,7 +203,7 @@ function checkPreconditions(
 ): void {
   const refuse = (what: string, asked: string, found: string, why: string): never => {
     const differs = `the ${what} in the precondition (${asked}) does not match the ${what} in record (${found})`;
-    // As kube-apiserver: here alone the kind is named.
+    // kube-apiserver names the kind instead of the resource in this error only.
     const named = { group: resource.group, plural: resource.kind };
     throw conflict(named, name, `${differs}. The object might have been ${why}`);
   };

@@ -1,4 +1,4 @@
-// GET of one object: the cache's finished bytes, once the cache is fresh enough.
+// Serves GET for one object from the watch cache, once the cache is fresh enough.
 import { notFound } from '../../apimachinery/api-error.js';
 import { apiVersionOf, type KubeObject } from '../../apimachinery/kube-object.js';
 import { askerOf } from '../../apimachinery/user-info.js';
@@ -13,7 +13,7 @@ export async function get(rest: RestDeps, call: RestCall): Promise<RestReply> {
   return { type: 'object', code: 200, entry: await findEntry(rest, call) };
 }
 
-/** 404 when it is not there. */
+/** Throws 404 if the object does not exist. */
 export async function findEntry(rest: RestDeps, call: RestCall): Promise<StoredEntry> {
   const { resource, namespace, name = '', query } = call;
   const cache = cacheOf(rest, resource);
@@ -22,14 +22,14 @@ export async function findEntry(rest: RestDeps, call: RestCall): Promise<StoredE
   return entry;
 }
 
-/** The same as an object that nobody may change, in the version that was asked for. */
+/** Returns the object in the requested version. The caller must not mutate it. */
 export async function findObject(rest: RestDeps, call: RestCall): Promise<KubeObject> {
   const { resource } = call;
   const { converter } = resource;
   const asStored = converter === undefined ? call : callWith(call, { resource: converter.stored });
   const entry = await findEntry(rest, asStored);
   const { sizeBytes } = entry;
-  // Forty who ask for the scale of a large object at once would hold up others for a second.
+  // Yield first: 40 concurrent /scale reads of a large object would block the loop for a second.
   await (sizeBytes > largeBytes ? laterTurn(sizeBytes) : shareTurn(sizeBytes));
   if (converter === undefined) return entry.read();
   const stored = entry.parse();

@@ -1,4 +1,4 @@
-// GET of a collection: which revision is meant, which objects, which page. storage/cache/lists.ts does the rest.
+// Serves LIST: resolves the resourceVersion, selectors and page, then reads the watch cache.
 import { badRequest } from '../../apimachinery/api-error.js';
 import { decodeContinue } from '../../storage/cache/continue-token.js';
 import { listPage, type ListVersion } from '../../storage/cache/lists.js';
@@ -35,7 +35,7 @@ function listVersion(parameters: ListParameters): ListVersion {
   const { resourceVersion, resourceVersionMatch, limit, continueToken } = parameters;
   if (continueToken !== '') {
     if (resourceVersion !== '' && resourceVersion !== '0') {
-      decodeContinue('', continueToken); // a bad token is the first thing to say
+      decodeContinue('', continueToken); // An invalid token takes precedence.
       throw badRequest('specifying resource version is not allowed when using continue');
     }
     return { type: 'fresh' };
@@ -44,7 +44,7 @@ function listVersion(parameters: ListParameters): ListVersion {
   const revision = parseResourceVersion(resourceVersion);
   if (revision === 0) return { type: 'any' };
   if (resourceVersionMatch === 'Exact') return { type: 'exact', revision };
-  // Without a match, a limit makes it exact: the rule from before resourceVersionMatch.
+  // Legacy semantics: without resourceVersionMatch, a limit implies an exact match.
   if (resourceVersionMatch === '' && limit > 0) return { type: 'exact', revision };
   return { type: 'at-least', revision };
 }

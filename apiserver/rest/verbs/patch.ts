@@ -1,6 +1,11 @@
-// PATCH: four ways to say what changes, one way to do it: patch the current object, then go the way of an update.
-// A lost race patches the newer object; only a patch that names a resourceVersion can conflict.
-import { ApiError, badRequest, notFound, unsupportedMediaType } from '../../apimachinery/api-error.js';
+// Handles the four PATCH types by patching the current object and running the update pipeline. A
+// lost race is retried on the newer object, so only a patch with a resourceVersion can conflict.
+import {
+  ApiError,
+  badRequest,
+  notFound,
+  unsupportedMediaType,
+} from '../../apimachinery/api-error.js';
 import { cloneJson, JsonSyntaxError, parseJson } from '../../apimachinery/json/json.js';
 import {
   isJsonObject,
@@ -88,7 +93,7 @@ async function readConfiguration(call: RestCall): Promise<ReadPatch> {
     const { value, duplicates } = await read;
     return { type: 'apply', value: value ?? {}, duplicates };
   } catch (error) {
-    // The deadline may have passed while the text waited for its turn.
+    // Pass other errors through, such as a timeout while queued for the YAML worker.
     if (!(error instanceof ApiError) || error.code !== 400) throw error;
     throw badRequest(`error decoding YAML: error converting YAML to JSON: ${error.message}`);
   }
@@ -118,7 +123,7 @@ export async function patch(
   const written = await rest.objects.update(
     place,
     async (current) => {
-      // Many may have been before it.
+      // The request may have waited behind many other writes.
       call.signal.throwIfAborted();
       if (current === undefined) throw notFound(resource, name);
       write.turns.expect(current.sizeBytes);
@@ -149,8 +154,8 @@ async function patched(
   await turns.next();
   if (!isJsonObject(result)) throw badRequest('the patched object is no JSON object');
   refuseUnstorable(result, call.body.length);
-  // The patch functions share what they did not change, and what follows changes its object. Ownership that
-  // the patch left alone need not be copied nor read again.
+  // The patch result shares unchanged values with the stored object, so copy it before mutating.
+  // managedFields that the patch did not touch need no copying or decoding.
   const owners = current.object.metadata.managedFields;
   const { metadata } = result;
   const keepsOwners =
@@ -184,7 +189,7 @@ function patchJson(
   return turns.run(applyStrategicMergePatch(target, patch, typeOf(resource.schema, rest.types)));
 }
 
-/** Go merges into a value whose type is known: what the patch calls it is not looked at. */
+/** Drops kind and apiVersion, which Go ignores because it merges into a known type. */
 function withoutKind(patch: JsonObject): JsonObject {
   const isNamed = ({ kind, apiVersion }: JsonObject): boolean =>
     typeof kind === 'string' || typeof apiVersion === 'string';
@@ -195,7 +200,7 @@ function withoutKind(patch: JsonObject): JsonObject {
   return rest;
 }
 
-/** Undefined: somebody else created it in between, so there is something to patch after all. */
+/** Returns undefined if the object was created concurrently and must be patched instead. */
 async function createByApply(
   write: WriteCall,
   patching: ReadPatch,

@@ -1,4 +1,4 @@
-// PUT: the whole object anew. Creates it only for the kinds that allow that.
+// Handles PUT, which replaces an object. Only some kinds allow it to create one.
 import { conflict, notFound, staleObject } from '../../apimachinery/api-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
@@ -33,7 +33,7 @@ export async function update(
     if (existing === undefined)
       return createMissing(write, () => inPlaceOf(call, object), 'record');
   }
-  // With a resourceVersion a lost race is final. Kinds with claims or a definition may also lose one of those, and try again.
+  // With a resourceVersion, a lost race is final, unless it was over an allocation or the CRD.
   const hasOthers = resource.strategy.claims !== undefined || resource.definition !== undefined;
   const isOneTry = isOfVersion && !hasOthers;
   const written = await rest.objects.update(
@@ -41,7 +41,8 @@ export async function update(
     async (current, attempt) => {
       call.signal.throwIfAborted();
       if (current === undefined) throw notFound(resource, name);
-      // The flow changes what it is given (it takes the resourceVersion away): the only try may use the body.
+      // The pipeline mutates its input, so the body is used without copying only for a single
+      // attempt.
       if (isOneTry && attempt > 0) throw conflict(resource, name, staleObject);
       return updateObject(write, current, isOneTry ? object : cloneJson(object), rules);
     },
@@ -50,7 +51,9 @@ export async function update(
   return { type: 'object', code: 200, entry: written };
 }
 
-/** A new one where the one that is meant is gone. Who says which he means, as the holder of a lease does, is told that he has it no more. */
+/**
+ * Prepares a create-on-update. A client that sets a UID, such as a Lease holder, gets a conflict.
+ */
 function inPlaceOf({ resource, name = '' }: RestCall, object: KubeObject): KubeObject {
   const { uid = '' } = object.metadata;
   if (uid !== '') throw conflict(resource, name, uidMismatch(uid, ''));

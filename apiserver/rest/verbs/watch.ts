@@ -1,5 +1,5 @@
-// Watch: from where, with what first. The refusals come before the stream starts; what goes wrong later is an
-// ERROR event in it.
+// Starts a watch. Invalid requests are rejected before the stream starts, and later failures are
+// sent as an ERROR event.
 import { standingState } from '../../storage/cache/lists.js';
 import type { WatchStart } from '../../storage/cache/read-version.js';
 import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
@@ -7,13 +7,13 @@ import type { RestCall, RestReply } from '../rest-request.js';
 import { cacheOf, type RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
 
-/** The server's own choice is between this and twice this, so that clients do not all come back at once. */
+/** The default timeout is random, up to twice this, so that clients do not reconnect together. */
 const timeoutMinMs = 30 * 60_000;
 
 export async function watch(rest: RestDeps, call: RestCall): Promise<RestReply> {
   const { resource, namespace, name, query } = call;
   const parameters = listParameters(query, true);
-  // The old form /watch/<resource>/<name> names one object in the path.
+  // The legacy path /watch/<resource>/<name> selects one object.
   const asked =
     name === undefined
       ? parameters
@@ -39,7 +39,7 @@ export async function watch(rest: RestDeps, call: RestCall): Promise<RestReply> 
 const withName = (selector: string, name: string): string =>
   `${selector === '' ? '' : `${selector},`}metadata.name=${name.replace(/[\\,=]/g, '\\$&')}`;
 
-/** Unset and "0" begin with the state; so does any revision with sendInitialEvents. */
+/** An unset or "0" resourceVersion starts with the current state, as does sendInitialEvents. */
 function watchStart(parameters: ListParameters): WatchStart {
   const { resourceVersion, sendInitialEvents, allowWatchBookmarks } = parameters;
   const revision = parseResourceVersion(resourceVersion);
