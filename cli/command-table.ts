@@ -79,7 +79,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   log: {
     usage: 'KIND/NAME [-n NAMESPACE] [--limit N] [--reverse]',
-    does: 'tell what became of an object: what changed, when, and by whom',
+    does: 'Show the history of an object: what changed, when, and by whom.',
     load: async () => (await import('./history/log.js')).log,
     flags: clientFlags('log'),
   },

@@ -1,4 +1,4 @@
-// Clock: the only way time comes in. Tests and the simulation give their own.
+// The source of time for the server and the store. Tests and the simulation inject their own.
 
 import { performance } from 'node:perf_hooks';
 import { clearTimeout, setTimeout } from 'node:timers';
@@ -6,9 +6,12 @@ import { clearTimeout, setTimeout } from 'node:timers';
 export interface Clock {
   /** Milliseconds since the Unix epoch. */
   now(): number;
-  /** Monotonic milliseconds, for measuring spans. */
+  /** Monotonic milliseconds, for measuring durations. */
   monotonic(): number;
-  /** Runs `task` once after `delayMs`; the returned function cancels it. Never keeps the process alive. */
+  /**
+   * Runs `task` once after `delayMs`, and returns a function that cancels it. The timer does not
+   * keep the process alive.
+   */
   after(delayMs: number, task: () => void): () => void;
 }
 
@@ -25,7 +28,7 @@ export const pause = (clock: Clock, ms: number, signal?: AbortSignal): Promise<v
     if (signal?.aborted === true) done();
   });
 
-/** Node fires a timer for longer than this at once. */
+/** Node.js fires a timer with a longer delay immediately. */
 const timerMsMax = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
@@ -41,10 +44,13 @@ export const systemClock: Clock = {
   },
 };
 
-/** Since the Unix epoch, whatever a test makes of Date: certificates are checked against this, on both sides. */
+/**
+ * Milliseconds since the Unix epoch, unaffected by a mocked Date. Both ends of a TLS connection
+ * check certificates against this time.
+ */
 export const systemTimeMs = (): number => performance.timeOrigin + performance.now();
 
-/** In steps that the system can count. */
+/** Splits a delay above `maxTimerMs` into several timers. */
 function afterLong(delayMs: number, task: () => void): () => void {
   let cancel = systemClock.after(timerMsMax, () => {
     cancel = systemClock.after(delayMs - timerMsMax, task);

@@ -1,20 +1,26 @@
-// How long the event loop keeps everybody waiting: figures for /metrics, and word of each turn that took far too long.
+// Measures event loop delay for /metrics, and reports when the event loop was blocked.
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { Clock } from './clock.js';
 import { metric, type MetricFamily } from './metrics.js';
 
 export interface HeldUp {
   readonly heldMs: number;
-  /** What the process used meanwhile. Far less than `heldMs`: the machine was busy with others, or the process was stopped. */
+  /**
+   * CPU time used in that period. If it is far below `heldMs`, the process was starved of CPU or
+   * suspended.
+   */
   readonly cpuMs: number;
 }
 
 const checkMs = 250;
 const heldMsMin = 500;
-/** A server that is flooded has better things to do than to say so all the time. */
+/** The minimum interval between reports, so that logging does not add to an overload. */
 const silenceMs = 10_000;
 
-/** Calls `report` after a turn that kept a timer waiting for half a second or more, then not for a while. Returns how to stop. */
+/**
+ * Calls `report` when a timer fires at least 500 ms late, at most once per `reportIntervalMs`.
+ * Returns a function that stops the monitor.
+ */
 export function watchTurns(clock: Clock, report: (held: HeldUp) => void): () => void {
   let cancel = (): void => undefined;
   let silentUntilMs = -Infinity;
@@ -41,7 +47,7 @@ const resolutionMs = 20;
 const nanosecondsPerSecond = 1e9;
 
 export interface LoopDelay {
-  /** Since they were last asked for, under the names that Prometheus's client for Node gives them. */
+  /** Returns the statistics since the previous call, under prom-client's metric names. */
   families(): readonly MetricFamily[];
   stop(): void;
 }

@@ -1,7 +1,7 @@
-// What the store counts, and the text of a /metrics page (Prometheus's format, version 0.0.4). Plain numbers, read when
-// somebody asks; names are etcd's.
+// Metric types and the Prometheus text exposition format (version 0.0.4). Values are plain numbers
+// that are read at scrape time.
 export interface MetricLine {
-  /** Behind the family's name; '' but for histograms. */
+  /** Appended to the family name. Only histograms have a suffix. */
   readonly suffix: '' | '_bucket' | '_sum' | '_count';
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
@@ -14,7 +14,7 @@ export interface MetricFamily {
   readonly lines: readonly MetricLine[];
 }
 
-/** A family of one line. */
+/** Creates a metric family with a single sample. */
 export function metric(
   type: 'counter' | 'gauge',
   name: string,
@@ -25,7 +25,7 @@ export function metric(
   return { name, type, help, lines: [{ suffix: '', labels, value }] };
 }
 
-/** One line of a family, as those have it who count by themselves. */
+/** A single sample, reported by a component that maintains its own counters. */
 export interface Sample extends Omit<MetricFamily, 'lines' | 'type'> {
   readonly type: 'counter' | 'gauge';
   readonly labels: Readonly<Record<string, string>>;
@@ -36,7 +36,7 @@ export function familyOf({ type, name, help, value, labels }: Sample): MetricFam
   return metric(type, name, help, value, labels);
 }
 
-/** 1 ms doubling to 8.2 s, as etcd has them for its disk. */
+/** etcd's buckets for disk latency: 1 ms, doubling up to 8.2 s. */
 export const diskSecondsBounds: readonly number[] = Array.from(
   { length: 14 },
   (_, at) => 0.001 * 2 ** at,
@@ -46,7 +46,7 @@ export class Histogram {
   readonly #name: string;
   readonly #help: string;
   readonly #bounds: readonly number[];
-  /** How many fell at or below each bound, and not below an earlier one; the last is for those above all. */
+  /** Non-cumulative count per bucket. The last entry is the +Inf bucket. */
   readonly #counts: number[];
   #sum = 0;
 
@@ -86,7 +86,9 @@ export class Histogram {
 
 export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8';
 
-/** Families of one name are one, in the place of the first. */
+/**
+ * Formats the exposition text. Families with the same name are merged at the first one's position.
+ */
 export function metricsText(families: readonly MetricFamily[]): string {
   const byName = new Map<string, MetricFamily>();
   for (const family of families) {

@@ -1,5 +1,5 @@
-// What programs give beside texts and numbers. TypeScript sees to it; JavaScript takes anything, and what is wrong would show much
-// later, as the mistake of somebody else.
+// Runtime type checks for library options. JavaScript callers have no compiler to catch a wrong
+// type, which would otherwise surface much later as an unrelated error.
 import { inspect } from 'node:util';
 
 export interface Wanted {
@@ -30,7 +30,7 @@ export const aSignal: Wanted = {
   fits: (value) => hasMethods(value, 'addEventListener', 'throwIfAborted'),
 };
 
-/** The first that is something else than it should be. What is undefined is not given. */
+/** Returns the first option with the wrong type. Undefined values count as not set. */
 export function wrongOption(
   given: object,
   wanted: Readonly<Record<string, Wanted>>,
@@ -43,6 +43,6 @@ export function wrongOption(
   return undefined;
 }
 
-/** On one line. */
+/** Formats a value on one line for an error message. */
 export const shown = (value: unknown): string =>
   inspect(value, { depth: 1, breakLength: Infinity, maxStringLength: 100 });

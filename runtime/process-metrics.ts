@@ -1,4 +1,4 @@
-// What Prometheus's clients tell of every process, under their names.
+// The standard process metrics of the Prometheus client libraries.
 import { readdirSync, readFileSync } from 'node:fs';
 import { metric, type MetricFamily } from './metrics.js';
 
@@ -23,7 +23,7 @@ export function processMetrics(): readonly MetricFamily[] {
   ];
 }
 
-/** Only Linux tells these in files. */
+/** These come from /proc, so they are available only on Linux. */
 function linuxMetrics(): readonly MetricFamily[] {
   try {
     const openFiles = readdirSync('/proc/self/fd').length;

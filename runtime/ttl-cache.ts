@@ -1,9 +1,9 @@
-// Remembered: what was found out with some effort, whose a token is or what a webhook said, for as long as it counts. The oldest go
-// first, by age and when there are too many bytes of them.
+// A size-bounded TTL cache for expensive lookups, such as token authentication and webhook
+// responses. The oldest entries are evicted first.
 import type { Clock } from './clock.js';
 
 const bytesMax = 8 * 1024 * 1024;
-/** What is larger would push out the others: somebody may want that. */
+/** Larger entries are not cached, because a client could use them to evict all others. */
 const bytesOfOneMax = 256 * 1024;
 const bytesBeside = 512;
 
@@ -29,7 +29,9 @@ export class Remembered<Answer> {
       : undefined;
   }
 
-  /** `answerBytes`: absent, it is made of the question, as claims are of a token. */
+  /**
+   * `valueBytes` defaults to an estimate for a value derived from its key, like a token's claims.
+   */
   add(question: string, answer: Answer, forMs: number, answerBytes = 2 * question.length): void {
     const bytes = bytesBeside + question.length + answerBytes;
     if (forMs <= 0 || bytes > bytesOfOneMax) return;

@@ -1,19 +1,23 @@
-// Very small chunks: of a body of HTTP/1, in frames of HTTP/2, or records of TLS. Node takes some 5 µs and 200 bytes for each, however
-// short it is: a client that sent one byte a chunk kept everybody waiting with a megabyte a second, and filled the memory.
+// Coalesces tiny HTTP/1 chunks, HTTP/2 frames and TLS records. Node.js spends about 5 µs and 200
+// bytes on each regardless of its size, so a client that sends 1 MB/s in one-byte chunks could
+// block the event loop and exhaust memory.
 import type { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers';
 
-/** So many of a turn pass as they come: an ordinary request has no more, and would be dearer if it came later in the turn. */
+/**
+ * This many chunks per event loop iteration pass through directly. Ordinary requests have no more,
+ * and deferring them would make them slower.
+ */
 const asTheyComeMax = 8;
 
-/** More of them at once have to wait for their turn. */
+/** A burst of this many chunks is queued, and one such burst is flushed per iteration. */
 const atOnceMax = 500;
 
-/** From now on of many chunks that arrive together most are one, and of streams with very many one is read in a turn. */
+/** Patches `stream.push` to merge chunks that arrive together and to throttle large bursts. */
 export function joinChunks(stream: Readable): void {
   const push = stream.push.bind(stream);
   let arrived: Buffer[] = [];
-  /** Chunks that they were. */
+  /** The number of chunks in `pending` before merging. */
   let count = 0;
   let passed = { turn: -1, count: 0 };
   const pass = (): void => {
@@ -29,7 +33,7 @@ export function joinChunks(stream: Readable): void {
     else inTurn(pass);
   };
   stream.push = (chunk: Buffer | '' | null): boolean => {
-    if (chunk === '') return push(''); // there is nothing yet
+    if (chunk === '') return push(''); // An empty push means that no data is available yet.
     if (chunk === null) {
       pass();
       return push(null);
@@ -40,9 +44,10 @@ export function joinChunks(stream: Readable): void {
       passed.count++;
       return push(chunk);
     }
-    // What was read from the connection comes to its end, whatever push says: 10,000 chunks of some 200 bytes each, until their turn comes.
+    // Data already read from the socket is pushed despite backpressure, up to 10,000 chunks of
+    // about 200 bytes each. Merging them here bounds memory until the flush.
     if (arrived.push(chunk) === atOnceMax) arrived = [Buffer.concat(arrived)];
-    // Not in the next tick: each chunk has one of its own.
+    // process.nextTick would be too early, because each chunk arrives in its own tick.
     if (++count === 1) setImmediate(passLater);
     return stream.readableLength < stream.readableHighWaterMark && count < atOnceMax;
   };
@@ -51,7 +56,7 @@ export function joinChunks(stream: Readable): void {
 let turns = 0;
 let isCounting = false;
 
-/** The number of this turn of the event loop. */
+/** Returns a counter that identifies the current event loop iteration. */
 function turn(): number {
   if (!isCounting) {
     isCounting = true;
@@ -65,7 +70,7 @@ function turn(): number {
 
 const waiting: (() => void)[] = [];
 
-/** One task a turn. */
+/** Queues a task. One queued task runs per event loop iteration. */
 export function inTurn(task: () => void): void {
   if (waiting.push(task) === 1) setImmediate(runFirst);
 }

@@ -1,27 +1,32 @@
-// Greeters: whose TLS handshakes are under way, by address. OpenSSL checks all certificates that a client shows at once, a hundred with keys
-// that are dear to check in 0.4 s, and Node can limit neither their number nor their length: anybody could keep everybody waiting with a few
-// connections a second. So a few of one address shake hands at a time, and the more certificates one of them shows, the longer the next ones
-// of that address wait. Whoever has one address of IPv6 has 2^64 of them: they are one here.
+// Limits concurrent TLS handshakes per client address.
+//
+// OpenSSL verifies a client's whole certificate chain synchronously, which takes 0.4 s for 100
+// certificates with expensive keys, and Node.js cannot limit their number or size. A few
+// connections per second could therefore block the event loop. The more certificates a client
+// presents, the longer later handshakes from its address are delayed. An IPv6 /64 counts as one
+// address.
 import type { Server, Socket } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
 import type { Clock } from '../clock.js';
 
 export const greetersMax = 4;
 /**
- * Who takes longer makes room for others who wait: many may have one address, and be far away. What he says is read when it is his turn
- * again. After 10 s the server gives him up.
+ * After this time, a handshake yields its slot to waiting ones, because many distant clients may
+ * share an address. It is paused until it is scheduled again, and times out after 10 s.
  */
 export const patienceMs = 5;
-/** All that a client sends until then: a dozen certificates with usual keys. */
+/** Limits what a client may send during the handshake. It fits a dozen typical certificates. */
 export const greetingBytesMax = 16 * 1024;
 
-/** Anybody may show so many: his own, and those of a few authorities. */
+/** The number of certificates that incurs no penalty: a leaf and a few CAs. */
 export const usualCertificates = 4;
-/** For each one more: ten times what the dearest take. */
+/**
+ * The delay per additional certificate: ten times the cost of verifying the most expensive kind.
+ */
 export const restMs = 40;
-/** Of those that are dear to check none is shorter. */
+/** A lower bound on the size of a certificate that is expensive to verify. */
 const certificateBytesMin = 400;
-/** Who sends no more has shown no more than the usual ones. It takes a while to count them. */
+/** A handshake up to this size cannot incur a penalty, so its certificates are not counted. */
 const usualBytes = 2 * 1024;
 
 type Client = Pick<Socket, 'remoteAddress' | 'remotePort'>;
@@ -35,7 +40,7 @@ interface Greeter {
 }
 
 interface Network {
-  /** By address and port; the oldest first. */
+  /** Handshakes in progress by address and port, oldest first. */
   readonly greeters: Map<string, Greeter>;
   restsUntilMs: number;
 }
@@ -45,16 +50,19 @@ export class Greeters {
   readonly #networks = new Map<string, Network>();
   readonly #onRoom: () => void;
   readonly #onLate: (socket: Socket) => void;
-  /** For how long others have waited for what somebody has shown: he may be stopped several times. */
+  /** The penalty already charged per socket, because a handshake can be paused several times. */
   readonly #restedMs = new WeakMap<Socket, number>();
 
-  /** `onRoom`: somebody who had to wait may begin now. `onLate`: he is to be read no further until he is added again. */
+  /**
+   * @param onCapacity Called when a waiting handshake may be able to start.
+   * @param onSlow Must pause the socket until it is added again.
+   */
   constructor(server: Server, clock: Clock, onRoom: () => void, onLate: (socket: Socket) => void) {
     this.#clock = clock;
     this.#onRoom = onRoom;
     this.#onLate = onLate;
     server.on('secureConnection', (socket: TLSSocket) => {
-      // His first request may have come together with the end of his greeting.
+      // The byte count may include the first request, so count the actual certificates.
       this.#end(socket, () => countOf(socket.getPeerCertificate(true)));
     });
     server.on('tlsClientError', ({ code }: NodeJS.ErrnoException, socket: TLSSocket) => {
@@ -62,7 +70,9 @@ export class Greeters {
     });
   }
 
-  /** Whether one more of this network may begin. */
+  /**
+   * Whether another handshake from this network may start. Evicts slow and oversized ones first.
+   */
   hasRoom(network: string): boolean {
     const known = this.#networks.get(network);
     if (known === undefined) return true;
@@ -71,7 +81,7 @@ export class Greeters {
       const saysTooMuch = socket.bytesRead > greetingBytesMax;
       if (nowMs - sinceMs < patienceMs && !saysTooMuch) continue;
       this.#end(socket);
-      // Some show their certificates and say nothing more.
+      // A client may send its certificates and then stall.
       if (saysTooMuch) socket.destroy();
       else this.#onLate(socket);
     }
@@ -92,7 +102,10 @@ export class Greeters {
     });
   }
 
-  /** `certificates`: that he has shown, if he has come that far. */
+  /**
+   * Releases the slot and charges the penalty. `certificates` counts the presented chain. Without
+   * it, the count is estimated from the bytes read.
+   */
   #end(client: Client, certificates?: () => number): void {
     const network = networkOf(client.remoteAddress);
     const known = this.#networks.get(network);
@@ -124,7 +137,7 @@ export class Greeters {
   }
 }
 
-/** Of IPv6 the first half, as the system writes it. */
+/** Returns an IPv4 address unchanged, and the /64 prefix of an IPv6 address. */
 export function networkOf(address = ''): string {
   if (!address.includes(':') || address.includes('.')) return address;
   const [first = [], last = []] = address.split('::').map((half) => half.split(':'));
@@ -132,7 +145,7 @@ export function networkOf(address = ''): string {
   return [...first, ...zeros, ...last].slice(0, 4).join(':');
 }
 
-/** Node gives an object without members where there is none, and the last one as its own issuer. */
+/** Returns the chain length. Node.js uses `{}` for no certificate, and a root is its own issuer. */
 function countOf(first: Partial<DetailedPeerCertificate>): number {
   let count = 0;
   for (let at: typeof first | undefined = first; at?.raw !== undefined;) {

@@ -1,53 +1,64 @@
-// Handshakes: so many TLS handshakes begin in one turn of the event loop, the rest in the next ones. Each takes one to four
-// milliseconds in which nothing else runs, and a thousand strangers may greet at once: Node would work on them all before any timer,
-// heartbeats of the store's cluster among them. Addresses take turns, so that one with many connections keeps nobody out. Node
-// takes in one new connection a turn: while more come, there are turns without handshakes, or the system's queue would run over
-// and drop whoever is next.
+// Limits how many TLS handshakes start per event loop iteration.
+//
+// A handshake blocks the event loop for 1 to 4 ms, and Node.js would process a burst of a thousand
+// before any timer, including Raft heartbeats. Addresses are served round-robin, so that one cannot
+// starve the others. Node.js accepts only one connection per iteration, so while connections keep
+// arriving, some iterations start no handshake. Otherwise the listen backlog would overflow.
 import type { Server, Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../clock.js';
 import { Greeters, networkOf } from './handshake-per-address-limit.js';
 
-/** Up to 12 ms together: a write needs some turns. */
+/** Up to 12 ms in total. The limit is low because a store write takes several iterations. */
 export const perTurnMax = 3;
-/** Where nobody who waits may begin: so often it is looked again. */
+/** The polling interval while every queued handshake is blocked by its per-address limit. */
 export const lookAgainMs = 5;
-/** Who had no turn by then has given up, mostly: a connection that is not read does not tell. */
+/**
+ * By this time most clients have given up, which cannot be detected on a socket that is not read.
+ */
 export const lineMaxMs = 60_000;
 
-/** No client says more before it is answered, and thousands may wait. */
+/** Limits buffering per queued socket. No client sends more before the server's first response. */
 export const firstWordsMax = 8 * 1024;
 
-/** Also who has left: his handshake would be work for nobody, and others would wait for it. */
+/** Destroys a queued socket that sent too much, or whose client has left and needs no handshake. */
 function cutOff(this: Socket): void {
-  const { ended } = (this as unknown as { _readableState: { ended: boolean } })._readableState; // as: Node's own field
+  // Safe because every Readable has this internal field.
+  const { ended } = (this as unknown as { _readableState: { ended: boolean } })._readableState;
   if (ended || this.readableLength > firstWordsMax) this.destroy();
 }
 
 export class Handshakes {
   readonly #clock: Clock;
   readonly #silentMaxMs: number;
-  /** Node's own listener, which puts TLS on a connection and begins. */
+  /**
+   * Calls Node.js's own connection listener, which wraps the socket in TLS and starts the
+   * handshake.
+   */
   readonly #begin: (socket: Socket) => void;
   readonly #greeters: Greeters;
-  /** They have begun, and wait for another turn. */
+  /** Handshakes that have started but are paused until they are scheduled again. */
   readonly #stopped = new WeakSet<Socket>();
-  /** All that have not begun, with what stops their time. */
+  /** Every waiting socket, with the function that cancels its timeout. */
   readonly #waiting = new Map<Socket, () => void>();
   /**
-   * Of whom the first bytes are there, by address; whose turn is next comes first. Those that were stopped have lines of their own: behind
-   * hundreds that have not begun they would be given up before their next turn, and so would those, one after the other.
+   * Sockets that have sent data, by address, in round-robin order. Paused handshakes have separate
+   * queues. Behind hundreds of new ones, each would time out before it was resumed.
    */
   readonly #lines = new Map<string, Line>();
   #isScheduled = false;
   #looksAgain = false;
-  /** Since the last turn. */
+  /** Whether a connection arrived since the last iteration. */
   #hasComeOne = false;
-  /** Monotonic: when the last turn began some; undefined: it did not. */
+  /**
+   * The monotonic time at which the last iteration started handshakes, or undefined if it did not.
+   */
   #begunAtMs: number | undefined;
   #restsUntilMs = 0;
 
-  /** `server` has no connection yet. Who says nothing for `silentMaxMs` is cut off. */
+  /**
+   * `server` must have no connections yet. A client that is silent for `idleTimeoutMs` is dropped.
+   */
   constructor(server: Server, clock: Clock, silentMaxMs: number) {
     this.#clock = clock;
     this.#silentMaxMs = silentMaxMs;
@@ -72,22 +83,24 @@ export class Handshakes {
     return this.#waiting.size;
   }
 
-  /** Those that have not begun. */
+  /** Destroys all waiting sockets. */
   close(): void {
     for (const socket of this.#waiting.keys()) socket.destroy();
   }
 
-  /** What it says first is kept by the socket, and taken from there by TLS. */
+  /**
+   * Queues the socket once its first bytes arrive. They stay buffered for the TLS layer to read.
+   */
   #await(socket: Socket): void {
     const address = networkOf(socket.remoteAddress);
     this.#cutAfter(socket, this.#silentMaxMs);
-    // A client that leaves is no failure of ours.
+    // A client disconnect is not a server error.
     socket.on('error', () => socket.destroy());
     socket.once('close', () => {
       this.#leave(socket, address);
     });
     socket.once('readable', () => {
-      // The end is readable, too.
+      // EOF also triggers 'readable'.
       if (socket.readableLength === 0) socket.destroy();
       cutOff.call(socket);
       if (socket.destroyed) return;
@@ -96,7 +109,10 @@ export class Handshakes {
     });
   }
 
-  /** Dozens that say nothing more could show all their certificates at once, and stop everybody for ten seconds. */
+  /**
+   * Pauses a slow handshake. Otherwise dozens of stalled clients could all send their certificates
+   * at once and block the event loop for ten seconds.
+   */
   #stop(socket: Socket): void {
     if (socket.destroyed) return;
     handleOf(socket)?.readStop?.();
@@ -119,7 +135,9 @@ export class Handshakes {
     this.#schedule();
   }
 
-  /** It begins, or has gone: what it has said would be kept for ever where its address has no room. */
+  /**
+   * Dequeues a socket that starts or closes. Otherwise a blocked address would retain its buffers.
+   */
   #leave(socket: Socket, address: string): void {
     this.#waiting.get(socket)?.();
     this.#waiting.delete(socket);
@@ -141,7 +159,10 @@ export class Handshakes {
     });
   }
 
-  /** TLS does its work when this is over, so only the next turn knows how long it has taken. */
+  /**
+   * Starts the next batch. TLS does its work after this returns, so the next call measures its
+   * duration.
+   */
   #turn(): void {
     const nowMs = this.#clock.monotonic();
     if (this.#begunAtMs !== undefined) this.#restsUntilMs = 2 * nowMs - this.#begunAtMs;
@@ -195,6 +216,7 @@ interface Handle {
   readStop?(): void;
 }
 
-/** What TLS reads from. */
+/** Returns the native handle that TLS reads from. */
 const handleOf = (socket: Socket): Handle | null | undefined =>
-  (socket as { _handle?: Handle | null })._handle; // as: Node's own field
+  // Safe because this internal field is treated as optional.
+  (socket as { _handle?: Handle | null })._handle;

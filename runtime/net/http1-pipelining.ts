@@ -1,5 +1,5 @@
-// What node's HTTP/1 server leaves undone for clients that send requests before they have read earlier answers, or all they send in
-// very small pieces; seen on Node 20 to 26. Every HTTP/1 server of ours passes through here.
+// Hardens Node.js's HTTP/1 server against pipelined requests and very small writes. The problems
+// were observed on Node.js 20 to 26. Every HTTP/1 server in frontdesk uses this module.
 import {
   createServer,
   type Server as HttpServer,
@@ -15,26 +15,28 @@ import { limitKeyChanges } from './tls-key-update-limit.js';
 import { Turnstile } from '../scheduler/request-gate.js';
 
 /**
- * Answers that one connection in the clear may be owed: node reads on as long as none of them is written, however many there are.
- * One with TLS has its backlog.
+ * Limits queued responses on a plaintext connection, where Node.js keeps reading without bound
+ * while none is written. TLS connections are limited by their PipeliningBuffer.
  */
 const owedMax = 1_000;
 
 interface Connection extends Owed {
   backlog?: Backlog;
-  /** Its last request asked for another protocol, and is read once more as one that does not. */
+  /** The last request asked for a protocol upgrade and is being parsed again as a plain request. */
   isReadAnew?: boolean;
 }
 
-/** Whether an answer is under way there. */
+/** Whether a response is in progress on the socket. */
 export const isOwed = (socket: Socket): boolean => answerOn(socket) !== undefined;
 
 const answerOn = (socket: Socket): ServerResponse | undefined =>
-  (socket as { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined; // as: Node's own field
+  // Safe because this internal field is treated as optional.
+  (socket as { _httpMessage?: ServerResponse | null })._httpMessage ?? undefined;
 
 /**
- * A server that is given its connections by who listens. Node looks for clients that take too long for a head only while a server listens, as
- * far as it knows; so this one has to be closed. A body may take any time: it may be a stream of requests.
+ * Creates a server that is handed its connections by another listener. Node.js enforces the header
+ * timeout only on a listening server, so this one emits 'listening' and must be closed. Bodies have
+ * no timeout, because they can be request streams.
  */
 export function givenServer(listener: RequestListener, headersMs = 10_000): HttpServer {
   const timeouts = { headersTimeout: headersMs, requestTimeout: 0 };
@@ -44,12 +46,12 @@ export function givenServer(listener: RequestListener, headersMs = 10_000): Http
   return server;
 }
 
-/** Returns `server`, which must not have any connection yet. */
+/** Adds the protections to `server`, which must have no connections yet, and returns it. */
 export function withPipelining<Server extends HttpServer | HttpsServer>(
   server: Server,
   kept = allKept,
 ): Server {
-  // as: the overloads of two classes; both take these two events.
+  // Safe because both server classes emit these events. Only their overloads differ.
   const events = server as HttpServer;
   const turnstile = new Turnstile();
   const owed = new WeakMap<Socket, Connection>();
@@ -66,7 +68,7 @@ export function withPipelining<Server extends HttpServer | HttpsServer>(
     if ('encrypted' in socket) joinRecords(socket, owedTo(socket), turnstile, kept);
   });
   if ('setSecureContext' in server) limitKeyChanges(server);
-  /** Those that waited for "100 Continue" come twice. */
+  /** A request that waits for "100 Continue" is emitted twice. */
   const seen = new WeakSet<IncomingMessage>();
   const see = (request: IncomingMessage, response: ServerResponse): void => {
     if (request.headers.expect !== undefined) {
@@ -74,7 +76,7 @@ export function withPipelining<Server extends HttpServer | HttpsServer>(
       seen.add(request);
     }
     if (request.headers['transfer-encoding'] !== undefined) joinAllChunks(request, response);
-    // Whose turn it is has the socket, and is told by node.
+    // The active response owns the socket, and Node.js notifies it. Only queued ones need tracking.
     if (response.socket === null) {
       const connection = owedTo(request.socket);
       queue(response, connection, request.socket);
@@ -88,7 +90,8 @@ export function withPipelining<Server extends HttpServer | HttpsServer>(
       response.writeContinue();
       events.emit('request', request, response);
     };
-    // Of a queued answer node would put "100 Continue" between the head and the body, and all that follows would be misread.
+    // For a queued response, Node.js would write "100 Continue" between the headers and the body,
+    // which corrupts the rest of the stream.
     if (response.socket === null) response.once('socket', begin);
     else begin();
   });
@@ -96,10 +99,11 @@ export function withPipelining<Server extends HttpServer | HttpsServer>(
 }
 
 /**
- * TLS hands node's parser one record at a time, without the socket between them. With somebody listening for its data the socket has
- * them first, which mends two faults. A dozen clients that sent records of a byte each kept everybody waiting for seconds: now those
- * that arrive together are parsed as one. And while an answer waits for its reader, node stops the parser and yet hands it what is
- * decrypted already ("Parse Error: Paused"), so a body of more than one record behind it cost the connection: now the socket keeps it.
+ * Routes TLS records through the socket's stream instead of directly to the HTTP parser, by adding
+ * a 'data' listener. This fixes two problems. One-byte records can be coalesced, where a dozen
+ * clients could otherwise block the event loop for seconds. Also, under backpressure Node.js pauses
+ * the parser but still feeds it decrypted data ("Parse Error: Paused"), which closed the
+ * connection. The socket now buffers that data.
  */
 function joinRecords(
   socket: Socket,
@@ -108,21 +112,25 @@ function joinRecords(
   kept: AllKept,
 ): void {
   socket.on('data', () => undefined);
-  // The bytes went past the socket, which would wait for ever for those it has asked for: an empty push is its answer.
+  // Earlier bytes bypassed the stream, so its pending read would never finish. An empty push ends
+  // it.
   socket.push('');
   if (connection.backlog !== undefined) connection.isReadAnew = true;
   connection.backlog ??= new Backlog(socket, connection, turnstile, kept);
   joinChunks(socket);
 }
 
-/** What nobody has begun to read node drops chunk by chunk when it is answered, past what joinChunks does. */
+/**
+ * Also starts reading the body. Otherwise Node.js would discard it chunk by chunk after the
+ * response, bypassing `coalesceChunks`.
+ */
 function joinAllChunks(request: IncomingMessage, response: ServerResponse): void {
   joinChunks(request);
   request.read(0);
   response.once('finish', () => request.resume());
 }
 
-/** An answer that is still queued when its connection closes is never told: all that waits for its end would wait for ever. */
+/** Emits 'close' on queued responses when the connection closes, which Node.js does not do. */
 function closeWithConnection(answers: ReadonlySet<ServerResponse>, socket: Socket): void {
   socket.once('close', () => {
     for (const answer of answers) {
@@ -146,7 +154,10 @@ function queue(response: ServerResponse, connection: Connection, socket: Socket)
   });
 }
 
-/** Of answers from before the connection was read anew node does not know that this one is behind them. */
+/**
+ * Assigns the socket once earlier responses finish. After the connection is parsed again, Node.js
+ * no longer knows that this response is queued behind them.
+ */
 function follow(response: ServerResponse, socket: Socket): void {
   if (socket.destroyed) return;
   const before = answerOn(socket);
@@ -156,7 +167,7 @@ function follow(response: ServerResponse, socket: Socket): void {
     });
     return;
   }
-  // It was idle for a moment.
+  // Clear the keep-alive timeout that was set while the socket was briefly idle.
   socket.setTimeout(0);
   response.assignSocket(socket);
 }

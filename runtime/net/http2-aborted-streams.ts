@@ -1,16 +1,16 @@
-// What node's HTTP/2 server leaves undone for clients that leave at once: it hands on their streams when they are gone already, and an
-// answer to such a stream throws where nobody catches it, in grpc-js as in node's own "100 Continue". The servers of etcd's API and of
-// the members' port pass through here; the Kubernetes API has streams of its own (apiserver/http/transport/http2.ts).
+// Drops HTTP/2 streams that the client has already reset. Node.js still emits them, and responding
+// to one throws an uncaught exception, both in grpc-js and in Node.js's "100 Continue" handling.
+// The etcd API and peer servers use this. The Kubernetes API has its own stream handling.
 import assert from 'node:assert/strict';
 import type { Http2Server, ServerHttp2Stream } from 'node:http2';
 
-/** Returns `server`, which has its listeners for streams, and not any connection yet. */
+/** Wraps the stream listeners of `server`, which must have no connections yet, and returns it. */
 export function withoutGone(server: Http2Server): Http2Server {
   const listeners = server.listeners('stream');
-  assert(listeners.length > 0, 'somebody listens for streams');
+  assert(listeners.length > 0, 'the server has a stream listener');
   server.removeAllListeners('stream');
   server.on('stream', (stream: ServerHttp2Stream, ...more: unknown[]) => {
-    // A client that leaves in the middle is no failure of ours.
+    // A client disconnect is not a server error.
     stream.on('error', () => undefined);
     if (stream.destroyed || stream.closed) return;
     for (const listener of listeners) listener.call(server, stream, ...more);
@@ -18,9 +18,11 @@ export function withoutGone(server: Http2Server): Http2Server {
   return server;
 }
 
-/** Those that a server of grpc-js has made for its connections, or for those that are handed to it. */
+/**
+ * Returns the HTTP/2 servers that a grpc-js server has created for its own or injected connections.
+ */
 export function http2ServersOf(grpc: object): readonly Http2Server[] {
-  // as: private, and bundled in the version that the tests have seen.
+  // Safe because this private field exists in the bundled, tested version of grpc-js.
   const { http2Servers } = grpc as { readonly http2Servers: ReadonlyMap<Http2Server, unknown> };
   assert(http2Servers.size > 0, 'grpc-js has a server for HTTP/2');
   return [...http2Servers.keys()];

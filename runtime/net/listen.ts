@@ -1,5 +1,6 @@
-// Listens where URLs say: http and https, and for socket files etcd's unix and unixs. An address that is named both plain
-// and with TLS serves both: the client's first byte says which. What reaches `serve` is a connection in the clear.
+// Listens on http, https, unix and unixs URLs, as etcd does. An address that is listed both with
+// and without TLS serves both, depending on the client's first byte. `serve` receives decrypted
+// connections.
 import type { X509Certificate } from 'node:crypto';
 import { lstatSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
@@ -15,58 +16,63 @@ import { Handshakes } from './handshake-queue.js';
 import { limitKeyChanges } from './tls-key-update-limit.js';
 import { serverTlsOptions, trustIntermediateCas } from './tls-options.js';
 
-/** What may be asked of a connection beyond a valid certificate, in either direction. */
+/** TLS restrictions beyond chain validation, for both incoming and outgoing connections. */
 export interface TlsRules {
-  /** OpenSSL's names for TLS 1.2, separated by colons; absent: Node's choice. */
+  /** Colon-separated OpenSSL names of TLS 1.2 cipher suites. Defaults to those of Node.js. */
   readonly ciphers?: string;
   readonly minVersion?: SecureVersion;
   readonly maxVersion?: SecureVersion;
-  /** Why a certificate is not welcome although an authority signed it; undefined: it is. */
+  /**
+   * Returns the reason to reject a certificate that has a valid chain, or undefined to accept it.
+   */
   readonly refusal?: (certificate: X509Certificate) => string | undefined;
 }
 
 export interface ListenerTls extends TlsRules {
-  /** PEM. */
+  /** The certificate and its key, in PEM. */
   readonly cert: Uint8Array;
   readonly key: Uint8Array;
-  /** PEM: who signs clients' certificates. */
+  /** The CA bundle that verifies client certificates, in PEM. */
   readonly trustedCa?: Uint8Array;
-  /** Refuse clients without a certificate of `trustedCa`. */
+  /** Rejects clients without a certificate signed by `trustedCa`. */
   readonly clientCertAuth: boolean;
 }
 
 export interface ListenParts {
-  /** For https and unixs. */
+  /** Required for https and unixs URLs. */
   readonly tls?: ListenerTls;
-  /** ALPN, the best first. */
+  /** ALPN protocols, in order of preference. */
   readonly protocols: readonly string[];
-  /** A TLS client that takes longer is cut off. Default 10 s. */
+  /** The TLS handshake timeout. Defaults to 10 s. */
   readonly handshakeMs?: number;
-  /** Of each address; more are refused at once. */
+  /** The connection limit per listen address. Excess connections are dropped immediately. */
   readonly connectionsMax?: number;
   readonly serve: (socket: Socket | TLSSocket) => void;
   readonly opened?: () => void;
   readonly closed?: () => void;
   readonly dropped?: () => void;
-  /** A TLS client was not let in. `from`: host:port. */
+  /** Called when a TLS client is rejected. `from` is its host:port. */
   readonly rejected?: (from: string, why: string) => void;
 }
 
 export interface Listening {
-  /** As given, with the ports that were taken when 0 was asked for. */
+  /** The listen URLs, with port 0 replaced by the assigned port. */
   readonly urls: readonly string[];
-  /** No new connections. */
+  /** Stops accepting connections. */
   stop(): Promise<void>;
-  /** Cuts those that are left. */
+  /** Destroys the remaining connections. */
   destroy(): void;
 }
 
-/** A client that says nothing is not kept longer. */
+/** How long a client may stay connected without sending its first byte. */
 export const firstBytesMs = 120_000;
-/** The system cuts longer paths without a word (sun_path). */
+/** The OS silently truncates longer paths (sun_path). */
 const socketPathBytesMax = 107;
 
-/** Errors: TypeError for a URL that cannot be listened on, or what the system says (EADDRINUSE); then nothing is open. */
+/**
+ * Opens a listener for each address. On failure, none stays open.
+ * @throws TypeError for an unsupported URL, or a system error such as EADDRINUSE.
+ */
 export async function listenTo(urls: readonly string[], parts: ListenParts): Promise<Listening> {
   const sockets = new Set<Socket>();
   const take = (socket: Socket): void => {
@@ -77,7 +83,7 @@ export async function listenTo(urls: readonly string[], parts: ListenParts): Pro
       sockets.delete(socket);
       parts.closed?.();
     });
-    socket.on('error', () => undefined); // a client that went away; 'close' follows
+    socket.on('error', () => undefined); // The client disconnected, and 'close' follows.
   };
   const secure = parts.tls && tlsServer(parts.tls, parts);
   const servers = new Map<string, Server>();
@@ -120,7 +126,7 @@ function acceptor(
   return isPlain ? byFirstByte(encrypted, plain) : encrypted;
 }
 
-/** Of a TLS record that begins a handshake. */
+/** The first byte of a TLS handshake record. */
 const handshake = 0x16;
 
 const byFirstByte =
@@ -129,7 +135,7 @@ const byFirstByte =
     socket.setTimeout(firstBytesMs, () => socket.destroy());
     socket.once('readable', () => {
       const chunk: unknown = socket.read();
-      if (!Buffer.isBuffer(chunk)) return; // it closes
+      if (!Buffer.isBuffer(chunk)) return; // The socket is closing.
       socket.setTimeout(0);
       socket.unshift(chunk);
       if (chunk[0] === handshake) encrypted(socket);
@@ -137,7 +143,7 @@ const byFirstByte =
     });
   };
 
-/** Is given connections, never listens. */
+/** Creates a TLS server that is handed its connections and never listens itself. */
 function tlsServer(tls: ListenerTls, parts: ListenParts): TlsServer {
   const { protocols, serve, rejected, handshakeMs = 10_000 } = parts;
   const { trustedCa, refusal } = tls;
@@ -153,7 +159,7 @@ function tlsServer(tls: ListenerTls, parts: ListenParts): TlsServer {
   new Handshakes(server, systemClock, firstBytesMs);
   server.on('tlsClientError', (error, socket) => {
     rejected?.(remoteOf(socket), error.message);
-    socket.destroy(); // Node leaves who takes too long to us
+    socket.destroy(); // Node.js does not close the socket after a handshake timeout.
   });
   server.on('secureConnection', (socket) => {
     socket.on('error', () => undefined);
@@ -174,7 +180,7 @@ const remoteOf = ({ remoteAddress = '', remotePort = 0 }: Socket): string =>
     ? `[${remoteAddress}]:${remotePort}`
     : `${remoteAddress}:${remotePort}`;
 
-/** An address, and the URLs that name it. */
+/** A listen address and the URLs that refer to it. */
 interface Target {
   readonly urls: readonly string[];
   readonly isPlain: boolean;
@@ -188,7 +194,7 @@ function targetsOf(urls: readonly string[]): Target[] {
   const byAddress = new Map<string, Target>();
   for (const url of urls) {
     const [scheme = '', address = ''] = url.split('://', 2);
-    const key = /:0\/?$/.test(address) ? url : address; // 0: another port each time
+    const key = /:0\/?$/.test(address) ? url : address; // Each URL with port 0 gets its own port.
     const isTls = scheme === 'https' || scheme === 'unixs';
     const other = byAddress.get(key);
     byAddress.set(key, {
@@ -223,7 +229,7 @@ async function bind(server: Server, { path, host, port }: Target): Promise<void>
   });
 }
 
-/** What a killed process left; the lock of the data folder tells whether it lives. */
+/** Removes a socket file left by a killed process. The data directory lock detects a live one. */
 function removeSocket(path: string): void {
   if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true) rmSync(path);
 }

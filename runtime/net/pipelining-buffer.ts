@@ -1,45 +1,52 @@
-// Backlog: what a client has sent behind requests that are not answered yet. Node's parser takes all that is read from a connection,
-// some 2,000 short requests at once, at 15 µs and 5 KB each, and as much again when the connection closes: a few hundred clients
-// without credentials kept everybody waiting for seconds, and filled the memory. So it is given a few at a time here, and the
-// rest stays as it was sent until they are answered.
+// Buffers pipelined HTTP/1 requests and feeds them to the parser a few at a time.
+//
+// Node.js parses everything that it reads: about 2,000 short requests at once, at 15 µs and 5 KB
+// each, and as much again when the connection closes. A few hundred unauthenticated clients could
+// block the event loop for seconds and exhaust memory. Here, the excess stays unparsed until
+// earlier requests have their responses.
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { perTurnMax, usualBytes, type Turnstile } from '../scheduler/request-gate.js';
 
-/** Answers of one connection that are queued behind another. */
+/** The responses of one connection that are queued behind the active one. */
 export interface Owed {
   readonly answers: Set<ServerResponse>;
-  /** The one that was asked for last. */
+  /** The response to the most recent request. */
   last?: ServerResponse;
-  /** What the parser has not had yet of the body that came with it; Infinity: it does not say. */
+  /** Bytes of that request's body that are not parsed yet, or Infinity if its length is unknown. */
   bodyBytesLeft: number;
 }
 
 /**
- * So many may there be before another request is parsed. One piece goes beyond it. The rest of one that has begun passes always: Node cuts
- * off who takes too long for it, and does not know that it is here.
+ * No new request is parsed while this many responses are queued, though one slice may overshoot. A
+ * request that has started is always completed, because Node.js would otherwise time it out.
  */
 const owedMax = 8;
-/** Requests that a piece may have. */
+/** The maximum number of requests in one slice. */
 const pieceRequestsMax = 8;
 
-/** So many pieces are passed on before others have their turn: a body may make them as short as four bytes. */
+/**
+ * Limits the slices passed before yielding, because a body can make them as short as four bytes.
+ */
 const piecesMax = 16;
 
-/** So much is kept before the connection is read no further: until then it tells when the client leaves. */
+/** Reading pauses at this size. Below it, reading continues so that a disconnect is noticed. */
 const keptBytesMax = 64 * 1024;
 
 /**
- * Each request's head ends so, and nothing else is in all that the parser takes for one (`GET / RTSP/1.1`). A body may have it, too: then
- * it only comes in more pieces.
+ * The only sequence common to all that the parser accepts as a request (even `GET / RTSP/1.1`). A
+ * body that contains it is merely split into more slices.
  */
 const headEnd = '\r\n\r\n';
-/** No head is shorter, without its end: `GET / HTTP/1.1\r\nHost:` */
+/** The length of the shortest header block without its terminator: `GET / HTTP/1.1\r\nHost:`. */
 const headBytesMin = 21;
 
 const nothing = Buffer.alloc(0);
 
-/** What connections keep together. Beyond it whoever has kept something for longest is cut off: others wait for a moment only. */
+/**
+ * Limits the total bytes buffered across connections. Above the limit, the connection that has been
+ * buffering longest is destroyed, because well-behaved clients buffer only briefly.
+ */
 export class AllKept {
   readonly #bytesMax: number;
   readonly #bySocket = new Map<Socket, number>();
@@ -61,7 +68,7 @@ export class AllKept {
   }
 }
 
-/** Of all servers of the process. */
+/** The budget shared by all servers in the process. */
 export const allKept = new AllKept(64 * 1024 * 1024);
 
 export class Backlog {
@@ -71,10 +78,10 @@ export class Backlog {
   readonly #all: AllKept;
   readonly #push: Socket['push'];
   #kept: Buffer = nothing;
-  /** Some of it is about to be passed on, or is at this moment. */
+  /** Whether a flush is scheduled or running. */
   #isInLine = false;
 
-  /** Nobody has read from `socket` yet. */
+  /** `socket` must not have been read from yet. */
   constructor(socket: Socket, owed: Owed, turnstile: Turnstile, all: AllKept) {
     this.#socket = socket;
     this.#owed = owed;
@@ -93,12 +100,12 @@ export class Backlog {
       this.goOn();
     };
     socket.on('data', () => {
-      // Not at once: who reads the connection may listen for longer, or not as long, and must have these bytes before the next.
+      // Deferred, so that every 'data' listener receives this chunk before the next one.
       if (this.#kept.length > 0 && !this.#isInLine) process.nextTick(goOn);
     });
   }
 
-  /** Something was answered, or taken. */
+  /** Schedules a flush if possible. Called when a response finishes or data is consumed. */
   goOn(): void {
     if (this.#kept.length === 0 || this.#isInLine || !this.#mayPass) return;
     this.#isInLine = true;
@@ -119,12 +126,12 @@ export class Backlog {
   get #pieceEnd(): number {
     const { answers, bodyBytesLeft } = this.#owed;
     if (answers.size < owedMax) return endOfHeads(this.#kept, pieceRequestsMax);
-    // What comes in chunks has the end of a head, too.
+    // A chunked body ends with the same sequence as a header block.
     return bodyBytesLeft < Infinity ? Math.max(1, bodyBytesLeft) : endOfHeads(this.#kept, 1);
   }
 
   #take(chunk: Buffer | '' | null): boolean {
-    // The client has gone: what it has sent is for nobody.
+    // The client disconnected, so its buffered requests are discarded.
     if (chunk === null) this.#keep(nothing);
     if (chunk === null || chunk === '') return this.#push(chunk);
     const isFirst = this.#kept.length === 0;
@@ -142,21 +149,21 @@ export class Backlog {
   #nextPiece(): Buffer {
     const kept = this.#kept;
     const end = this.#pieceEnd;
-    // Before it is passed on: with less kept the socket reads again.
+    // Shrink the buffer before the slice is pushed, so that the socket resumes reading.
     this.#keep(end < kept.length ? kept.subarray(end) : nothing);
     return kept.subarray(0, end);
   }
 }
 
-/** A request, or a part of one. One in chunks has the same end as a head. */
+/** Whether the bytes hold at most one request. A chunked body may end with a second terminator. */
 function isUsual(bytes: Buffer): boolean {
   const end = bytes.indexOf(headEnd, endOfHeads(bytes, 1));
   return end < 0 || end + headEnd.length === bytes.length;
 }
 
 /**
- * Where the last of so many heads ends; without any, all of it. Half a head would make the parser wait for the rest, and Node cuts off
- * who lets it wait.
+ * Returns the offset after up to `maxCount` header blocks, or the length if there is none.
+ * Splitting inside a header block would leave the parser waiting until the header timeout.
  */
 function endOfHeads(bytes: Buffer, heads: number): number {
   let end = 0;

@@ -1,10 +1,12 @@
-// Clients that vanish without a word: a machine without power, a network that is gone. Of one that waits for something that seldom
-// happens nobody would ever know, and its watch and its place would be kept. So the system asks those that say nothing whether they
-// are there; that also keeps routers in between from forgetting them, which some do after four minutes.
+// Enables TCP keepalive to detect clients that vanish after a power or network failure. An idle
+// watch would otherwise hold its resources forever. The probes also keep the connection alive in
+// routers, some of which drop idle ones after four minutes.
 import type { Socket } from 'node:net';
 
 const silentMs = 120_000;
-/** From Node 26.4 on; the others ask ten times, a second apart. */
+/**
+ * The interval and count apply from Node.js 26.4. Older versions send ten probes, one second apart.
+ */
 const askAgainMs = 15_000;
 const asksMax = 8;
 
@@ -13,5 +15,6 @@ interface Asking {
 }
 
 export function askWhenSilent(socket: Socket): void {
-  (socket as Asking).setKeepAlive(true, silentMs, askAgainMs, asksMax); // as: the types are those of the oldest Node
+  // Safe because older versions ignore the extra arguments, which our type definitions lack.
+  (socket as Asking).setKeepAlive(true, silentMs, askAgainMs, asksMax);
 }

@@ -1,22 +1,23 @@
-// limitKeyChanges: a client of TLS 1.3 may ask for new keys at any time, in 27 bytes that cost the server some 30 µs. Neither OpenSSL nor
-// Node counts how often: one connection with a megabyte a second kept everybody waiting for two seconds.
+// Limits TLS 1.3 KeyUpdate messages. Each is 27 bytes and costs the server about 30 µs, and neither
+// OpenSSL nor Node.js limits them. One connection at 1 MB/s blocked the event loop for two seconds.
 import { setImmediate } from 'node:timers';
 import type { Server, TLSSocket } from 'node:tls';
 
-/** A handshake makes five; TLS wants others after hundreds of gigabytes. */
+/** A handshake derives five keys, and TLS needs new ones only after hundreds of gigabytes. */
 const keysMax = 200;
 
-/** Cuts connections with more keys than anybody needs. `server` has no connection yet. */
+/** Destroys connections that derive `maxKeys` keys. `server` must have no connections yet. */
 export function limitKeyChanges(server: Server): void {
   const made = new WeakMap<TLSSocket, number>();
   server.on('keylog', (_, socket) => {
     const keys = (made.get(socket) ?? 0) + 1;
     made.set(socket, keys);
     if (keys !== keysMax) return;
-    // as: Node's own field. Half a megabyte more would be read in this turn.
+    // Stop reading, or another 500 KB would be processed in this iteration. The cast is safe
+    // because the internal field is treated as optional.
     const { _handle: handle } = socket as { _handle?: { readStop?(): void } | null };
     handle?.readStop?.();
-    // OpenSSL is at work on this connection.
+    // Deferred, because OpenSSL is still processing this connection.
     setImmediate(() => socket.destroy());
   });
 }

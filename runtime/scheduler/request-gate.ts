@@ -1,16 +1,17 @@
-// Turnstile: so many requests begin in one turn of the event loop, the rest in the next ones. A client may send a thousand in one
-// packet, and a thousand clients one each: timers come in between, heartbeats of the store's cluster among them. Connections
-// take turns, so that one with a thousand requests does not keep those of the others waiting. Long ones count for several: answers
-// repeat the names that are asked for. Who sends a short one does not wait for those of hundreds of others, either: half of a turn is
-// for the short ones.
+// Limits how many requests start per event loop iteration, so that timers such as Raft heartbeats
+// still run during a burst.
+//
+// Connections are served round-robin, so that one with a thousand requests does not delay the
+// others. A request with large headers counts as several, because responses echo the requested
+// names. Half of each iteration is reserved for short requests.
 
 import { setImmediate } from 'node:timers';
 
-/** Of the usual kinds these take some 10 ms together. */
+/** This many typical requests take about 10 ms. */
 export const perTurnMax = 64;
 export const usualBytes = 2 * 1024;
 
-/** Ordinary ones are shorter. */
+/** Ordinary requests have smaller headers than this. */
 const shortBytes = 2 * usualBytes;
 
 interface Waiting {
@@ -19,14 +20,14 @@ interface Waiting {
 }
 
 export class Turnstile {
-  /** By connection; whose turn is next comes first. Those whose next request is short, and the others. */
+  /** Queues by connection, in round-robin order, split by the size of each one's next request. */
   readonly #short = new Map<object, Waiting[]>();
   readonly #long = new Map<object, Waiting[]>();
   #begun = 0;
 
   /**
-   * Runs `begin` now or in a later turn; those of one connection in their order. `bytes`: of the request's head. Returns whether it
-   * has run.
+   * Runs `begin` now or in a later iteration, preserving the order within a connection. `bytes` is
+   * the size of the request's headers. Returns whether `begin` ran immediately.
    */
   enter(connection: object, bytes: number, begin: () => void): boolean {
     if (this.#begun >= perTurnMax) {
@@ -45,7 +46,7 @@ export class Turnstile {
     return true;
   }
 
-  /** At the end. */
+  /** Puts a connection at the back of the round-robin order. */
   #stand(connection: object, line: Waiting[]): void {
     const [first] = line;
     if (first === undefined) return;

@@ -1,6 +1,6 @@
-// RestingLine: work that takes long in one turn of the event loop, one piece after the other. After each comes a rest of several times as
-// long: whoever has more and more of it done has a small part of the time, and the others have the rest. Owners take turns: who
-// has one piece does not wait for all those of another.
+// Runs long synchronous tasks one at a time. Each is followed by a pause several times as long,
+// which caps their share of the event loop. Owners are served round-robin, so that one owner's
+// backlog does not delay the others.
 import { pause, type Clock } from '../clock.js';
 import { laterTurn } from './yield.js';
 
@@ -10,7 +10,7 @@ type Piece = () => void;
 
 export class RestingLine {
   readonly #clock: Clock;
-  /** By owner; whose turn it was goes to the end. */
+  /** Tasks by owner, in round-robin order. */
   readonly #waiting = new Map<string, Piece[]>();
   #isAtWork = false;
 
@@ -18,7 +18,7 @@ export class RestingLine {
     this.#clock = clock;
   }
 
-  /** In a turn of its own. `work` throws nothing. */
+  /** Runs `work` in its own event loop iteration. `work` must not throw. */
   run(owner: string, work: Piece): Promise<void> {
     return new Promise((resolve) => {
       const pieces = this.#waiting.get(owner) ?? [];

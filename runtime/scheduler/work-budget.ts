@@ -1,24 +1,28 @@
-// Many objects at once without holding anybody up: a bounded number under way, and a few milliseconds of work in one turn
-// of the event loop, however large the objects are.
+// Helpers for processing many objects without blocking the event loop: bounded concurrency, and a
+// budget of a few milliseconds of work per iteration regardless of object size.
 
 import { setImmediate } from 'node:timers';
 
 const stepsMax = 500;
 const bytesMax = 1 << 20;
 
-/** Work shared by all who take their steps from the same one: each goes on for a turn, then it is the next one's. */
+/**
+ * A budget of steps and bytes per event loop iteration. Callers that share it resume in FIFO order.
+ */
 export class Slices {
   #steps = 0;
   #bytes = 0;
   readonly #waiting: (() => void)[] = [];
   #isWaking = false;
 
-  /** Before each step, with the bytes it goes over: resolves at once, or in a later turn when this one is full. */
+  /** Charges one step of `bytes`. If the budget is spent, it first waits for a later iteration. */
   async step(bytes = 0): Promise<void> {
     while (!this.take(bytes)) await this.next();
   }
 
-  /** The same for who has many small steps. False: this turn is full, `next` comes before another try. */
+  /**
+   * The synchronous form of `step`. If it returns false, the caller awaits `next()` and retries.
+   */
   take(bytes = 0): boolean {
     if (this.#isFull) return false;
     this.#steps += 1;
@@ -46,7 +50,7 @@ export class Slices {
     });
   }
 
-  /** One after another, while there is room. */
+  /** Resumes waiters one at a time while budget remains. */
   async #wake(): Promise<void> {
     while (!this.#isFull && this.#waiting.length > 0) {
       this.#waiting.shift()?.();
@@ -59,10 +63,13 @@ export class Slices {
 
 export const nextTurn = (): Promise<void> => new Promise(setImmediate);
 
-/** Enough to fill the store's log entries, few enough that others' writes find their place between them. */
+/** Enough to fill the store's write batches, but few enough to let other writes interleave. */
 export const parallelMax = 64;
 
-/** After the first failure nothing new is begun; what is under way comes to its end. */
+/**
+ * Runs `work` on the items with bounded concurrency. After the first failure, no new item starts,
+ * and the error is thrown once the running ones have finished.
+ */
 export async function inParallel<T>(
   items: Iterable<T> | AsyncIterable<T>,
   work: (item: T) => Promise<void>,

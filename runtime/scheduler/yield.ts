@@ -1,9 +1,11 @@
-// What requests do in one turn of the event loop. laterTurn: what goes over a large object waits here between its steps, and
-// one step is done in a turn, however many requests have such objects. shareTurn: many small ones in one turn would hold
-// others up just as long. fillTurn does the same for what is known by its cost. All are as the event loop: one for the process.
+// Cooperative scheduling for request handlers. The state is per process, like the event loop.
+//
+// `yieldToEventLoop` separates passes over large objects, and one such pass runs per iteration
+// across all requests. `yieldIfOverBudget` does the same for many small objects, and
+// `chargeIteration` for work that is measured by cost.
 import { setImmediate } from 'node:timers';
 
-/** Each pass over more than this is a step. */
+/** A pass over more bytes than this gets its own event loop iteration. */
 export const largeBytes = 64 * 1024;
 
 interface Waiting {
@@ -12,12 +14,13 @@ interface Waiting {
 }
 const waiting: Waiting[] = [];
 
+/** Resolves in a later event loop iteration. `bytes` is the size of the work that follows. */
 export const laterTurn = (bytes = largeBytes): Promise<void> =>
   new Promise((go) => {
     if (waiting.push({ bytes, go }) === 1) setImmediate(skipTurn);
   });
 
-/** An immediate that is asked for while sockets are read comes in the same turn. */
+/** An immediate scheduled during the poll phase runs in the same iteration, so two are needed. */
 const skipTurn = (): void => {
   setImmediate(giveTurn);
 };
@@ -37,8 +40,9 @@ function giveTurn(): void {
 let sharedBytes = 0;
 
 /**
- * Before all that is done with so many bytes. Undefined: now, as long as that of this turn is together no more than one
- * large step. Large objects have their own.
+ * Call before processing `bytes`. Returns undefined to proceed now, or a promise once this
+ * iteration's total exceeds `largeObjectBytes`. Large objects are exempt, because they yield
+ * separately.
  */
 export function shareTurn(bytes: number): Promise<void> | undefined {
   if (bytes === 0 || bytes > largeBytes) return undefined;
@@ -51,10 +55,10 @@ const endSharing = (): void => {
   sharedBytes = 0;
 };
 
-/** How much of this turn is gone. */
+/** The fraction of the current iteration's budget that has been used. */
 let filled = 0;
 
-/** `part` of a turn was used, or is about to be. True: there is none left, for whoever asks. */
+/** Charges a fraction of this iteration's budget. Returns true if the budget is exhausted. */
 export function fillTurn(part: number): boolean {
   if (filled === 0) setImmediate(emptyTurn);
   filled += part;
@@ -65,10 +69,10 @@ const emptyTurn = (): void => {
   filled = 0;
 };
 
-/** As Steps, but before some of them something else than a turn is waited for. */
+/** Incremental work. A step may yield a promise to wait for instead of the next iteration. */
 export type WaitingSteps<T> = Generator<Promise<void> | undefined, T, undefined>;
 
-/** Each in a turn of its own. Rejects with the signal's reason when nobody waits for the result any more. */
+/** Runs each step in its own iteration. Rejects with the signal's reason if the signal aborts. */
 export async function inLaterTurns<T>(steps: WaitingSteps<T>, signal?: AbortSignal): Promise<T> {
   for (;;) {
     signal?.throwIfAborted();
@@ -79,7 +83,10 @@ export async function inLaterTurns<T>(steps: WaitingSteps<T>, signal?: AbortSign
   }
 }
 
-/** The first step now: nearly always it is the only one. `waiter`: its signal ends the others. */
+/**
+ * Runs the first step synchronously, since it is usually the only one. `waiter.signal` aborts the
+ * rest.
+ */
 export function nowOrInLaterTurns<T>(
   steps: WaitingSteps<T>,
   waiter?: { readonly signal: AbortSignal },
