@@ -1,5 +1,5 @@
-// Lint rules and the import walls. The table `mayImport` is the law of who may import whom
-// (docs/architecture.md draws it); everything else is style.
+// Lint rules and import boundaries. The `mayImport` table defines the layering that
+// docs/architecture.md shows.
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import tseslint from 'typescript-eslint';
@@ -9,7 +9,10 @@ const root = dirname(fileURLToPath(import.meta.url));
 const storeBase = ['runtime', 'store/kv', 'store/errors', 'store/trace', 'store/fault-injection'];
 const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'runtime'];
 
-/** Unit (folder, or file without its ending) -> units it may import. The longest matching unit counts. */
+/**
+ * Maps each unit (a directory, or a file without its extension) to the units that it may import.
+ * A file belongs to the longest matching unit.
+ */
 export const mayImport = {
   runtime: [],
 
@@ -103,7 +106,7 @@ export const mayImport = {
     'apiserver/pki',
     'store/index',
   ],
-  // Asks programs elsewhere, and evaluates expressions.
+  // The webhook authorizer calls external services and evaluates CEL expressions.
   'apiserver/auth/authorization/webhook': [
     ...apiBase,
     'apiserver/storage',
@@ -171,7 +174,7 @@ export const mayImport = {
     'apiserver/bootstrap',
     'store/index',
   ],
-  // Run in a browser: of the server they know the story's types, and how a shell reads a name.
+  // Browser code may import only the console's event types, its lessons and shell quoting.
   'apiserver/console/ui': [
     'apiserver/console/events',
     'apiserver/console/lessons',
@@ -188,10 +191,11 @@ export const mayImport = {
     'store/index',
   ],
   'apiserver/tracing': [...apiBase, 'apiserver/flags', 'apiserver/console', 'apiserver/http'],
-  // The clock by its own name: types of the packed library need what a file names, and all that names.
+  // These import the clock from `runtime` directly, because the published type declarations must
+  // include everything that a file imports, transitively.
   'apiserver/server': ['apiserver', 'store/index', 'runtime'],
   'apiserver/index': ['apiserver', 'store/index', 'runtime'],
-  // As any user of the library.
+  // The test helpers use only the public API.
   'apiserver/testing': ['apiserver/index'],
   cli: [
     'apiserver/server',
@@ -211,8 +215,8 @@ export const mayImport = {
   test: ['runtime', 'store', 'apiserver', 'cli'],
 };
 
-/** Package -> the only files that may import it. */
-const packageHomes = {
+/** Maps each npm package to the only path prefixes that may import it. */
+const packageImporters = {
   lmdb: ['store/backend/lmdb-file'],
   express: ['apiserver/http/endpoints/non-resource-routes', 'apiserver/console/app'],
   ajv: ['apiserver/schema/compile-validators'],
@@ -245,8 +249,8 @@ const packageHomes = {
   '@preact/signals': ['apiserver/console/ui/'],
 };
 
-/** No node I/O, npm packages, timers, clock, randomness or async in these; assertions are fine. */
-const pureFolders = ['store/consensus/raft', 'apiserver/apimachinery', 'apiserver/patch'];
+/** These may not use I/O, npm packages, timers, clocks, randomness or async. Assertions are allowed. */
+const pureDirectories = ['store/consensus/raft', 'apiserver/apimachinery', 'apiserver/patch'];
 const pureExceptions = {
   'apiserver/apimachinery/yaml/yaml': ['js-yaml', 'node:module'],
   'apiserver/apimachinery/yaml/builder': ['js-yaml'],
@@ -257,7 +261,7 @@ const unitOf = (path) =>
     .filter((unit) => path === unit || path.startsWith(`${unit}/`))
     .sort((a, b) => b.length - a.length)[0];
 
-const walls = {
+const importBoundaries = {
   meta: { type: 'problem', schema: [], messages: { wall: '{{from}} may not import {{to}}' } },
   create(context) {
     const file = relative(root, context.filename).replace(/\.[cm]?[jt]sx?$/, '');
@@ -269,10 +273,14 @@ const walls = {
         context.report({ node, messageId: 'wall', data: { from: file, to } });
       };
       if (!source.startsWith('.')) {
-        const homes = packageHomes[source];
-        if (homes && !file.startsWith('test/') && !homes.some((home) => file.startsWith(home)))
+        const importers = packageImporters[source];
+        if (
+          importers &&
+          !file.startsWith('test/') &&
+          !importers.some((prefix) => file.startsWith(prefix))
+        )
           report(source);
-        const pure = pureFolders.some((folder) => file.startsWith(`${folder}/`));
+        const pure = pureDirectories.some((dir) => file.startsWith(`${dir}/`));
         if (
           pure &&
           source !== 'node:assert/strict' &&
@@ -301,8 +309,8 @@ const walls = {
   },
 };
 
-/** Who tests with fake timers has them in place of the globals, also in a cluster of the same process: it would stand still. */
-const replacedGlobals = ['setImmediate', 'setTimeout', 'setInterval', 'queueMicrotask'].map(
+/** Fake timers in a user's tests replace these globals, which would freeze an in-process cluster. */
+const fakeableGlobals = ['setImmediate', 'setTimeout', 'setInterval', 'queueMicrotask'].map(
   (name) => ({ name, message: "Import it from 'node:timers'; for a microtask take a promise." }),
 );
 
@@ -320,13 +328,13 @@ const clockGlobals = [
 ];
 
 export default tseslint.config(
-  // The examples are projects of their own.
+  // The examples are separate projects.
   { ignores: ['dist*/**', 'node_modules/**', 'frontdesk-data/**', 'docs/examples/**'] },
   {
     files: ['**/*.{ts,tsx}', 'scripts/*.mjs'],
     extends: [tseslint.configs.strictTypeChecked],
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: root } },
-    plugins: { frontdesk: { rules: { walls } } },
+    plugins: { frontdesk: { rules: { walls: importBoundaries } } },
     rules: {
       'frontdesk/walls': 'error',
       '@typescript-eslint/consistent-type-imports': 'error',
@@ -373,7 +381,7 @@ export default tseslint.config(
   },
   {
     files: ['apiserver/**/*.{ts,tsx}', 'store/**/*.ts', 'runtime/**/*.ts'],
-    rules: { 'no-restricted-globals': ['error', ...replacedGlobals] },
+    rules: { 'no-restricted-globals': ['error', ...fakeableGlobals] },
   },
   {
     files: ['test/**/*.ts'],
