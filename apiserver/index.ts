@@ -1,5 +1,5 @@
-// The library's door: a cluster inside a program, for tests of operators above all. Everything it takes is an option, everything
-// it gives ends with stop(). Read next: apiserver/server/server.ts, which builds the cluster; apiserver/flags/library-options.ts, where options come from.
+// The entry point of the `frontdesk` package: runs a cluster inside the calling process, mainly for
+// testing operators and controllers.
 import { setImmediate } from 'node:timers';
 import { groupsOf, withImpliedGroups } from './auth/authentication/implied-groups.js';
 import { asClusterError, ClusterError } from './server/cluster-error.js';
@@ -33,55 +33,101 @@ export type * from './apimachinery/local-client-types.js';
 export type { KubeObject, ObjectMeta } from './apimachinery/kube-object.js';
 export type { Clock, FlagOptions, LogLine, ManifestSource };
 
+/** The options of {@link startCluster}: one for each server flag, plus those below. */
 export interface ClusterOptions extends FlagOptions {
   /**
-   * CustomResourceDefinitions: paths of files and folders, patterns such as `config/crd/*.yaml`, or objects. They are served when
-   * startCluster resolves. In folders everything else is passed over.
+   * CRDs to install: files, directories, globs such as `config/crd/*.yaml`, or objects. They are
+   * served by the time startCluster resolves. Manifests of other kinds are skipped.
    */
   readonly crds?: ManifestSource | readonly ManifestSource[] | undefined;
-  /** What the cluster holds from the start, status included: paths, patterns or objects, in YAML or JSON. */
+  /**
+   * Objects to create at startup, including their status: YAML or JSON files, directories, globs or
+   * objects.
+   */
   readonly objects?: ManifestSource | readonly ManifestSource[] | undefined;
-  /** Gets what a server writes to its log, and what its callers are warned of, each once. Default: nobody does. `console.error` will do. */
+  /**
+   * Receives the server's log lines, and each distinct API warning once. `console.error` works as a
+   * value. Default: no logging.
+   */
   readonly log?: ((line: LogLine) => void) | undefined;
-  /** The time that leases, timestamps and controllers go by. Node's own timeouts of connections and certificates do not. Default: the system's. */
+  /**
+   * The clock for leases, timestamps and controllers. It does not affect Node.js connection
+   * timeouts or certificate validity. Default: the system clock.
+   */
   readonly clock?: Clock | undefined;
-  /** Uniform in [0, 1): names made by generateName, addresses, ports. Default: Math.random. */
+  /**
+   * Returns a uniform number in [0, 1), for generateName suffixes, cluster IPs and node ports.
+   * Default: Math.random.
+   */
   readonly random?: (() => number) | undefined;
-  /** Gives up the start, which rejects with the signal's reason then. */
+  /** Cancels startup. startCluster then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
 
+/** A user identity for {@link Cluster.addUser}. */
 export interface User {
   readonly name: string;
   readonly groups?: readonly string[] | undefined;
 }
 
+/** A running cluster, as returned by {@link startCluster}. */
 export interface Cluster {
-  /** `https://127.0.0.1:PORT` */
+  /** The API server's URL, such as `https://127.0.0.1:6443`. */
   readonly url: string;
-  /** The admin's kubeconfig as text: what `loadFromString` of @kubernetes/client-node takes. */
+  /**
+   * The contents of the admin kubeconfig, suitable for `loadFromString` of @kubernetes/client-node.
+   */
   readonly kubeconfig: string;
   /**
-   * The same as a file, which is written when this is first asked for. For kubectl, helm and programs in other languages: start them
-   * with `execFile` or `spawn`, since this process, which is to answer them, stands still in `execFileSync`.
+   * The path of the admin kubeconfig, for kubectl, helm and other programs. A temporary file is
+   * written on first access if there is none.
+   *
+   * Start such programs with `execFile` or `spawn`. `execFileSync` blocks this process, so the
+   * server cannot respond.
+   * @throws ClusterError if a temporary file is needed and the cluster is stopped.
    */
   readonly kubeconfigPath: string;
-  /** The API as a user (default: the admin), without a socket: the same checks, rules and errors as over HTTPS. */
+  /**
+   * Returns an in-process client for a user (default: the admin). Authorization, validation and
+   * errors are the same as over HTTPS.
+   * @throws ClusterError if the user or groups are invalid.
+   * @example
+   *   await cluster.client('alice', ['dev']).list({ apiVersion: 'v1', kind: 'Pod' });
+   */
   client(user?: string, groups?: readonly string[]): LocalClient;
-  /** A kubeconfig, as text, for a user who need not exist. */
+  /**
+   * Issues a client certificate for the user and returns the contents of a kubeconfig. It grants no
+   * RBAC permissions.
+   * @throws ClusterError if the user is invalid.
+   * @example
+   *   const kubeconfig = await cluster.addUser({ name: 'alice', groups: ['dev'] });
+   */
   addUser(user: User): Promise<string>;
   /**
-   * Everything as it was when startCluster resolved, `crds` and `objects` included; URL and kubeconfigs stay good. Watches that are
-   * open hear what has become of each object, and go on. For a cluster in memory.
+   * Restores the state that the cluster had when startCluster resolved, including `crds` and
+   * `objects`. The URL and kubeconfigs stay valid. Open watches receive an event for each changed
+   * object and continue.
+   * @throws ClusterError if the cluster is stopped or is not in memory.
    */
   reset(): Promise<void>;
-  /** Ends requests and watches and leaves nothing behind. May be called again, and at any time. */
+  /**
+   * Ends all requests and watches, and removes temporary files. It can be called repeatedly and at
+   * any time.
+   */
   stop(): Promise<void>;
-  /** `await using cluster = await startCluster()` */
+  /** Stops the cluster, to support `await using cluster = await startCluster()`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** A cluster in this process: in memory and on a free port unless options say otherwise; ready when it resolves. Rejects with ClusterError. */
+/**
+ * Starts a cluster in this process and resolves when it is ready. By default it keeps its data in
+ * memory and listens on a free port.
+ * @throws ClusterError if an option is invalid, or the port, data directory or etcd is unavailable.
+ * @example
+ *   const cluster = await startCluster({ crds: 'config/crd' });
+ *   const { items } = await cluster.client().list({ apiVersion: 'v1', kind: 'Namespace' });
+ *   await cluster.stop();
+ */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   checkOptions(options);
   const { crds = [], objects = [], log, clock = systemClock, random, signal, ...flags } = options;
@@ -125,7 +171,7 @@ const admin: UserInfo = {
 
 function checkOptions(options: unknown): void {
   if (typeof options !== 'object' || options === null)
-    throw new ClusterError(`startCluster takes an object with options, not ${shown(options)}`);
+    throw new ClusterError(`startCluster expects an options object, not ${shown(options)}`);
   const wrong = wrongOption(options, {
     log: aFunction,
     clock: aClock,
@@ -135,10 +181,10 @@ function checkOptions(options: unknown): void {
   if (wrong !== undefined) throw new ClusterError(wrong.message, { option: wrong.option });
 }
 
-/** Of a cluster's warnings; more different ones nobody reads. */
+/** The maximum number of distinct API warnings that one cluster logs. */
 const warningsMax = 1000;
 
-/** Each text the first time. */
+/** Wraps a callback so that it is called only once for each distinct string. */
 function once(tell: (text: string) => void): (text: string) => void {
   const told = new Set<string>();
   return (text) => {
@@ -154,7 +200,7 @@ function checkUser(user: User): void {
     throw new ClusterError(`expected a user, such as { name: 'alice' }, not ${shown(given)}`);
   const wrong = wrongOption(user, { name: aString, groups: strings });
   if (wrong !== undefined) throw new ClusterError(wrong.message);
-  // The server takes a certificate without a name for none.
+  // The server treats a certificate without a common name as no certificate.
   if (!user.name) throw new ClusterError('a user needs a name');
 }
 
@@ -180,7 +226,7 @@ class LocalCluster implements Cluster {
 
   get kubeconfigPath(): string {
     if (this.#server.kubeconfigPath !== undefined) return this.#server.kubeconfigPath;
-    // It would stay for ever.
+    // A file created after stop() would never be removed.
     this.#checkRunning();
     return this.#file.path;
   }
@@ -199,10 +245,10 @@ class LocalCluster implements Cluster {
   async reset(): Promise<void> {
     if (this.#start === undefined) {
       throw new ClusterError(
-        'reset() is for clusters in memory: this one has a dataDir or etcdServers',
+        'reset() requires an in-memory cluster, but dataDir or etcdServers is set',
       );
     }
-    // While the last requests end the store still writes, but nobody is left to follow it.
+    // During shutdown the store still accepts writes, but the watch caches no longer follow it.
     this.#checkRunning();
     try {
       await this.#start.goBack();
@@ -228,7 +274,7 @@ class LocalCluster implements Cluster {
     } finally {
       this.#file.remove();
     }
-    // Node lets go of what is closed at the end of a turn.
+    // Node.js releases closed handles at the end of the event-loop iteration.
     await new Promise(setImmediate);
   }
 

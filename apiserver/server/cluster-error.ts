@@ -1,11 +1,18 @@
-// ClusterError: why a cluster cannot be had, in the words of who called startCluster. Below, mistakes are told in the words of the
-// command line (`--tls-cert-file`): the same rows give both names.
+// Translates startup errors for library users, replacing flag names such as `--tls-cert-file` with
+// option names such as `tlsCertFile`.
 import { DataFolderError, UnreachedError } from '../../store/index.js';
 import { UsageError } from '../flags/parser/parse.js';
 import { inWordsOfOptions } from '../flags/library-options.js';
 
+/**
+ * Thrown when a cluster cannot be started or is used incorrectly.
+ * @example
+ *   await startCluster({ securePort: 6443 }).catch((error) => {
+ *     if (error instanceof ClusterError) console.error(error.option, error.message);
+ *   });
+ */
 export class ClusterError extends Error {
-  /** The option that is wrong; undefined: it is none of them. */
+  /** The name of the option that caused the error, if any. */
   readonly option: string | undefined;
 
   constructor(message: string, more: { option?: string | undefined; cause?: unknown } = {}) {
@@ -15,11 +22,11 @@ export class ClusterError extends Error {
   }
 }
 
-/** What may be wrong with the surroundings, and the option that helps. */
+/** Maps a listen error code to the option to change and a description. */
 const optionsByCode: Readonly<Record<string, [option: string, words: string]>> = {
   EADDRINUSE: ['securePort', 'is in use by another program'],
-  EADDRNOTAVAIL: ['bindAddress', 'is no address of this machine'],
-  EACCES: ['securePort', 'is not allowed to be listened on'],
+  EADDRNOTAVAIL: ['bindAddress', 'is not an address of this machine'],
+  EACCES: ['securePort', 'cannot be bound: permission denied'],
 };
 
 export function asClusterError(error: unknown): unknown {
@@ -34,7 +41,7 @@ export function asClusterError(error: unknown): unknown {
       cause: error,
     });
   }
-  // as: errors of the system have these, others leave them undefined
+  // Safe because system errors have these fields, and they are undefined on other errors.
   const {
     code = '',
     syscall,

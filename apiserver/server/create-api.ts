@@ -1,4 +1,5 @@
-// The API of one cluster before anybody can reach it: what the verbs, the controllers and the documents share.
+// Builds the dependencies that REST handlers, controllers and discovery share. It opens no
+// listener.
 import { randomUUID } from 'node:crypto';
 import type { Authenticator } from '../auth/authentication/authenticator.js';
 import type { Authorizer, RuleResolver } from '../auth/authorization/authorizer.js';

@@ -1,4 +1,4 @@
-// --controllers: `*` for all, NAME for that one, -NAME for all but that one.
+// Interprets --controllers: `*` enables all, `NAME` enables one, and `-NAME` disables one.
 import { UsageError } from '../flags/config.js';
 import type { Controller } from '../controllers/framework/types.js';
 import { otherControllers } from '../controllers/registry.js';

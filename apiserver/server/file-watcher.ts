@@ -1,5 +1,5 @@
-// A file whose changes take effect while the server runs. It is looked at every few seconds: what announces changes misses those of
-// mounted volumes, where a link is turned to another folder.
+// Reloads files while the server runs. It polls, because file system notifications miss the symlink
+// swap that updates a mounted volume.
 import { readFile } from 'node:fs/promises';
 import { pause, type Clock } from '../../store/index.js';
 import { decodeText } from '../apimachinery/text-encoding.js';
@@ -9,20 +9,25 @@ const lookEveryMs = 5_000;
 
 export interface FollowedFiles<T> {
   readonly paths: readonly string[];
-  /** That names them. */
+  /** The flag that names the files. */
   readonly flag: string;
   readonly log: Log;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Of what the files hold now. Rejects for what cannot be used: what was used before stays in use. */
+  /** Parses the new contents. If it throws, the previous value stays in use. */
   readonly read: (contents: readonly string[]) => Promise<T> | T;
   readonly changed: (value: T) => void;
 }
 
-/** Thrown by `read`: there is nothing wrong with the files, but with their surroundings. They are read again until they can be used. */
+/**
+ * Thrown by `read` if the files are valid but a dependency is unavailable. The reload is retried.
+ */
 export class NotUsableYet extends Error {}
 
-/** Ends with the signal. `known`: what the files held when they were last used. */
+/**
+ * Polls until the signal aborts.
+ * @param known The contents that are currently in use.
+ */
 export async function followFiles<T>(
   followed: FollowedFiles<T>,
   known: readonly string[],
@@ -34,7 +39,7 @@ export async function followFiles<T>(
     await pause(clock, lookEveryMs, signal);
     if (signal.aborted) return;
     const contents = await readFiles(paths).catch(() => undefined);
-    // Being replaced; or gone, which changes nothing for who has read it.
+    // A file that is missing or being replaced does not affect the value in use.
     if (contents === undefined || contents.every((text, at) => text === last?.[at])) continue;
     last = contents;
     try {

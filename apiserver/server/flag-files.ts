@@ -1,9 +1,9 @@
-// Files that flags name: one that cannot be used is a mistake of whoever started the server, told with its flag.
+// Reads files that flags name, and reports failures as a UsageError that includes the flag.
 import { readFile } from 'node:fs/promises';
 import { UsageError } from '../flags/config.js';
 import { decodeText } from '../apimachinery/text-encoding.js';
 
-/** `read` throws an Error that says what is wrong. */
+/** Reads the file and parses it with `read`, which throws if the contents are invalid. */
 export async function readNamed<T>(
   flag: string,
   path: string,
@@ -18,7 +18,7 @@ export async function readNamed<T>(
 
 export function unusable(flag: string, path: string, error: unknown): UsageError {
   const why = error instanceof Error ? error.message : String(error);
-  // The system names the file itself.
+  // System errors already include the path.
   return new UsageError(`--${flag}${why.includes(path) ? '' : ` ${path}`}: ${why}`);
 }
 

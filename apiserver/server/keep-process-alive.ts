@@ -1,10 +1,10 @@
-// Keeps the process while a start waits for others.
+// Keeps the process alive while a promise is pending.
 
 import { clearInterval, setInterval } from 'node:timers';
 
 /**
- * Node ends a process in which nothing is open and only such timers run as do not hold it: so it is between two tries to
- * reach an etcd.
+ * Node.js exits when only unreferenced timers remain, for example between two attempts to connect
+ * to etcd.
  */
 export async function stayFor<T>(work: Promise<T>): Promise<T> {
   // eslint-disable-next-line no-restricted-syntax -- not for its time: our clocks never hold a process

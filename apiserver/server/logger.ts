@@ -1,6 +1,6 @@
-// The log: one object an event, with a constant message and its data in fields, so that lines can be counted and searched
-// without parsing prose. Each cluster has its own; where the lines go is said by who starts it. Nothing is logged for a
-// request that went as it should (see apiserver/http/filters/audit.ts).
+// Structured logging. Each line has a constant message and its data in fields, so that lines can be
+// counted and searched. Each cluster has its own logger. Successful requests appear only in the
+// audit log.
 import { inspect } from 'node:util';
 import type { Clock } from '../../runtime/clock.js';
 
@@ -38,12 +38,13 @@ export type LogFields = Readonly<Record<string, string>>;
 
 export type Log = (message: LogMessage, fields?: LogFields, error?: unknown) => void;
 
+/** One structured log entry, as passed to the `log` option of startCluster. */
 export interface LogLine {
-  /** RFC 3339, in UTC. */
+  /** An RFC 3339 timestamp in UTC. */
   readonly time: string;
   readonly level: 'info' | 'warn' | 'error' | 'fatal';
   readonly message: string;
-  /** What the message is about: a method, a path, a stack. */
+  /** Additional fields, such as `method`, `path` or `stack`. */
   readonly [field: string]: string;
 }
 

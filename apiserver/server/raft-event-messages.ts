@@ -1,4 +1,5 @@
-// A cluster's life in plain words, for who reads the terminal. The rest of the log is for programs, too: see logger.ts.
+// Formats Raft and membership events as human-readable messages. Structured logging is in
+// logger.ts.
 import type { ClusterEvent, MemberInfo } from '../../store/index.js';
 
 export function clusterWords(event: ClusterEvent): string {
@@ -16,25 +17,25 @@ export function clusterWords(event: ClusterEvent): string {
     case 'snapshot-received':
       return `snapshot of ${megabytes(event.bytes)} received from ${nameOf(event.other)}`;
     case 'snapshot-failed':
-      return `snapshot from ${nameOf(event.other)} could not be kept: ${event.why}`;
+      return `snapshot from ${nameOf(event.other)} could not be saved: ${event.why}`;
     case 'member-added':
       return `member ${nameOf(event.member)} added`;
     case 'member-removed':
       return `member ${nameOf(event.member)} removed`;
     case 'member-promoted':
-      return `member ${nameOf(event.member)} may vote now`;
+      return `member ${nameOf(event.member)} promoted to voter`;
     case 'compacted':
       return `history up to revision ${event.revision} compacted`;
   }
 }
 
-/** `b (http://10.1.0.2:2380), c (http://10.1.0.3:2380)` */
+/** Formats members as `b (http://10.1.0.2:2380), c (http://10.1.0.3:2380)`. */
 export const listed = (members: readonly MemberInfo[]): string =>
   members
     .map(({ name, peerUrls }) => (name === '' ? peerUrls.join() : `${name} (${peerUrls.join()})`))
     .join(', ');
 
-/** One that has not started yet has no name. */
+/** A member that has not started yet has no name. */
 const nameOf = ({ id, name, peerUrls }: MemberInfo): string =>
   name || peerUrls.join() || id.toString(16);
 

@@ -1,4 +1,4 @@
-// What every step of a server's start stands on.
+// Dependencies shared by all startup steps: store, clock, logger, credentials and shutdown hooks.
 import type { Clock, ClusterEvent, Obstacles, Trace } from '../../store/index.js';
 import type { Timeline } from '../storage/revision-timeline.js';
 import type { AdmissionChoice } from './admission/enabled-plugins.js';
@@ -8,17 +8,17 @@ import type { Encrypted } from './storage-backend/encryption.js';
 import type { OpenStore } from './storage-backend/types.js';
 import type { RenewedCredentials } from './certs/credential-files.js';
 
-/** What a server does not make itself. */
+/** The dependencies that the caller injects into a server. */
 export interface Surroundings {
   readonly clock: Clock;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
   readonly log: Log;
-  /** What happens among the members of a cluster of several. */
+  /** Receives the Raft and membership events of a multi-member cluster. */
   readonly tellCluster: (event: ClusterEvent) => void;
-  /** What callers are warned of, as often as they are. */
+  /** Receives every API warning that is returned to a client, including duplicates. */
   readonly tellWarning: (text: string) => void;
-  /** What may be put in its way by who looks into it; undefined: nothing. */
+  /** The console's fault injector, if fault injection is enabled. */
   readonly obstacles?: Obstacles | undefined;
 }
 
@@ -26,13 +26,13 @@ export interface Ground extends OpenStore, Surroundings {
   /** The store is a backup: writes are rejected and no webhook is called. */
   readonly isBackup?: true;
   readonly trace: Trace;
-  /** Undefined: values lie in the store as they are. */
+  /** Undefined if encryption at rest is not configured. */
   readonly encrypted: Encrypted | undefined;
   readonly lifetime: Lifetime;
-  /** Aborts when the start is to be given up. */
+  /** Aborts when startup is canceled. */
   readonly starting: AbortSignal;
   readonly credentials: RenewedCredentials;
   readonly admissionChoice: AdmissionChoice;
-  /** When was what, and who changed it. */
+  /** Records the time and author of each revision. */
   readonly timeline: Timeline;
 }

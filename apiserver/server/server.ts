@@ -1,5 +1,5 @@
-// The composition root: a server is built in the order of `startServer` and `serve`, and taken down in reverse. Each step is a
-// file or folder beside this one. Read next: apiserver/http/filter-chain.ts, apiserver/rest/rest-handler.ts.
+// The composition root. `startServer` and `serve` build a server step by step, and it is shut down
+// in reverse order.
 import { join } from 'node:path';
 import { Authenticator } from '../auth/authentication/authenticator.js';
 import { BootstrapTokens } from '../auth/authentication/bootstrap-token.js';
@@ -46,7 +46,11 @@ import { MemberRemoved } from './storage-backend/types.js';
 import { isPassing, untilStoreAnswers } from './storage-backend/read-retry-store.js';
 import { findIn, openAccountTokens } from './auth/service-account-keys.js';
 import { openAuthorizers } from './auth/authorizers.js';
-import { readCredentials, refuseClientsAsProxies, type Credentials } from './certs/credential-files.js';
+import {
+  readCredentials,
+  refuseClientsAsProxies,
+  type Credentials,
+} from './certs/credential-files.js';
 import { keepKubeconfig, placeOfKubeconfig } from './certs/kubeconfig-file.js';
 import { Kubeconfigs } from './certs/kubeconfigs.js';
 import { tellPowerless } from './auth/unbound-token-users.js';
@@ -56,28 +60,36 @@ import { openTrust, type Trust } from './certs/ca-bundle.js';
 
 export interface RunningServer {
   readonly url: string;
-  /** Where the admin's kubeconfig was written; undefined: nowhere. */
+  /** The path of the admin kubeconfig, or undefined if none was written. */
   readonly kubeconfigPath: string | undefined;
   readonly kubeconfigs: Kubeconfigs;
-  /** Every verb as this user, without a socket. */
+  /** Returns an in-process client that acts as the user. */
   client(user: UserInfo): LocalClient;
-  /** The cluster as it is now, to go back to; undefined: its store is not in memory. */
+  /**
+   * Captures the current state for a later reset. Returns undefined unless the store is in memory.
+   */
   startingPoint(): Promise<StartingPoint> | undefined;
-  /** Rejects when the store has failed and the process must end. */
+  /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
-  /** Resolves when the store's member was removed from its cluster: the server is to stop then. */
+  /**
+   * Resolves when the store's member is removed from its cluster. The caller should then stop the
+   * server.
+   */
   readonly removed: Promise<void>;
-  /** Every request's way, for whoever listens. */
+  /** Emits the trace events of every request. */
   readonly trace: Trace;
-  /** What whoever looks into this server sees. */
+  /** The state that the console and /debug/trace observe. */
   readonly recorded: Recorded;
-  /** The same as a page shows it, and breaks it where it was given obstacles. */
+  /** The console's connection to this member, for observing it and injecting faults. */
   readonly link: MemberLink;
-  /** Serves that page. */
+  /** Starts the web console. */
   openConsole(options: ConsoleChoice): Promise<OpenedConsole>;
-  /** Requests that ran at `sinceMs` (monotonic) or later, the longest first, as `PATCH /path`. */
+  /**
+   * Lists the requests that ran at or after the monotonic time `sinceMs`, longest first, as `PATCH
+   * /path`.
+   */
   requestsSince(sinceMs: number): readonly string[];
-  /** Stops accepting, ends watches, closes the store; within a second. */
+  /** Stops accepting connections, ends watches and closes the store, within a second. */
   stop(): Promise<void>;
 }
 
@@ -90,9 +102,13 @@ const unlessGiven: Surroundings = {
 };
 
 /**
- * Rejects with UsageError, DataFolderError (data dir not writable or in use), LogCorruption, or the
- * system's error for an address that cannot be had; when `signal` aborts while it waits for the store's cluster, with
- * StoreError 'stopped'; with MemberRemoved when that cluster goes on without this member. Nothing stays open then.
+ * Starts a server. On failure, everything that was opened is closed again.
+ * @throws UsageError if the configuration is invalid.
+ * @throws DataFolderError if the data directory is not writable or is in use.
+ * @throws LogCorruption if the WAL is damaged.
+ * @throws StoreError 'stopped' if `signal` aborts while waiting for a quorum.
+ * @throws MemberRemovedError if this member was removed from its cluster.
+ * @throws The system error if the address cannot be bound.
  */
 export async function startServer(
   config: Config,
@@ -164,7 +180,7 @@ async function serve(config: Config, ground: Ground): Promise<RunningServer> {
   await startControllers(options, ownControllers);
   await serveEtcdClients(config, ground, pki, trust);
   void tellPowerless(config, ground, access.rbac);
-  // Nothing a client asks for waits for the others.
+  // No client request depends on the remaining controllers having started.
   void startControllers(options, controllers);
   state.becomeReady();
   const recorded = recordedOf(config, ground);
@@ -203,7 +219,7 @@ function frontProxyOf(
   return new FrontProxy(frontProxy);
 }
 
-/** Users must be told from front proxies as soon as the port is open. */
+/** The authenticator must distinguish users from front proxies as soon as the port is open. */
 function trustInitialCas(authenticator: Authenticator, credentials: Credentials, pki: Pki): void {
   const { clientAuthorities, proxyAuthorities } = credentials;
   authenticator.trust([pki.authority, ...clientAuthorities], proxyAuthorities);
@@ -216,7 +232,7 @@ const openOwnPki = (config: Config): Promise<OwnPki> =>
     hosts: servingHosts(config.bindAddress, config.serviceIpRanges),
   });
 
-/** What comes before the first request. In a cluster every step waits until there is a quorum. */
+/** Runs the steps that must precede the first request. Each step waits for a quorum. */
 async function prepare(
   config: Config,
   ground: Ground,
@@ -249,7 +265,7 @@ function controllersOptions(
     rest,
     signal: lifetime.signal,
     leadership,
-    // Without a majority the store says so itself, once (raft-event-messages.ts).
+    // Transient store errors are not logged, because the loss of quorum is already reported once.
     failed: (controller, error, about) => {
       if (!isPassing(error))
         log('controller failed', { controller, ...(about !== undefined && { about }) }, error);
@@ -258,7 +274,7 @@ function controllersOptions(
     eventTtlMs,
     rootCa,
     signRequested: signerWith(pki),
-    // The Service `kubernetes` leads to the server whose store leads: that one is up.
+    // The `kubernetes` Service points to the leader, which is known to be up.
     address: serviceIp === undefined ? undefined : { serviceIp, serviceRanges, ip, port },
   };
 }

@@ -1,4 +1,4 @@
-// Lifetime: what a server has opened, to be closed in reverse: first no more requests, last no more store.
+// Closes a server's resources in reverse order of opening: the listener first and the store last.
 import { setMaxListeners } from 'node:events';
 
 export class Lifetime {
@@ -7,16 +7,19 @@ export class Lifetime {
   #isOver = false;
 
   constructor() {
-    // Every kind that is followed listens to it.
+    // Every watched resource adds a listener.
     setMaxListeners(0, this.#end.signal);
   }
 
-  /** Aborts when the end begins: loops and watches stop by it. */
+  /** Aborts when shutdown begins, which stops loops and watches. */
   get signal(): AbortSignal {
     return this.#end.signal;
   }
 
-  /** At once when the end has come: a start that was given up may still have been about to open something. */
+  /**
+   * Registers a cleanup function. After shutdown it runs immediately, because a canceled startup
+   * may still open resources.
+   */
   closesLater(close: () => Promise<void>): void {
     if (this.#isOver) void close();
     else this.#open.push(close);

@@ -1,4 +1,4 @@
-// How this server calls webhooks, of admission and of conversion: one client, and where Services are answered.
+// Creates the client and the Service resolver that admission and conversion webhooks share.
 import { lookupIn } from '../admission/listers.js';
 import type { Config } from '../flags/config.js';
 import type { Catalog } from '../kinds/resource-registry.js';
@@ -48,7 +48,7 @@ const serviceLookup = (config: Config, catalog: Catalog, caches: WatchCaches): S
   },
 });
 
-/** In a real cluster a controller makes such slices of Endpoints that somebody has written himself. */
+/** Converts manually created Endpoints to EndpointSlices, as the mirroring controller would. */
 const mirrored = (written: KubeObject): readonly JsonObject[] =>
   children(written, 'subsets').map((subset) => ({
     ports: [...children(subset, 'ports')],

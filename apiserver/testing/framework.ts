@@ -1,8 +1,11 @@
-// What testCluster needs of a test framework, and what its hooks tell.
+// The test framework hooks that testCluster uses, and the detection of concurrent tests.
 
 type Hook = (run: () => Promise<void> | void) => unknown;
 
-/** What `import * as vitest from 'vitest'` or `import * as test from 'node:test'` gives. */
+/**
+ * A test framework's hooks, as in `import * as vitest from 'vitest'` or `import * as test from
+ * 'node:test'`.
+ */
 export interface Framework {
   readonly beforeAll?: Hook;
   readonly before?: Hook;
@@ -13,12 +16,13 @@ export interface Framework {
 }
 
 const whatIsDone =
-  'frontdesk: a test began, and made the cluster new, while another was at work on it: what that had made is gone. Tests that run ' +
+  'frontdesk: the cluster was reset while another test was running, and its objects were deleted. Tests that run ' +
   'at the same time need testCluster({ resetBetweenTests: false }) and a namespace each: cluster.newNamespace()';
 
 /**
- * Of tests that run at the same time, on a cluster that is made new for each, all that they see is a 404. Under jest they have no
- * hooks, and nothing is made new.
+ * Warns once if tests overlap on a cluster that is reset between tests, because they would
+ * otherwise see only a 404. Jest runs no hooks for concurrent tests, so it never resets the cluster
+ * for them.
  */
 export function noticeSideBySide({ beforeEach, afterEach }: Framework): void {
   if (afterEach === undefined) return;

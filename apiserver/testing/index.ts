@@ -1,5 +1,5 @@
-// frontdesk/testing: a cluster for the tests of a file, under jest, vitest, node:test and whatever else has their hooks. Each
-// file has a cluster of its own, so files may run side by side. docs/testing.md shows it at work.
+// The entry point of `frontdesk/testing`: one cluster per test file, for jest, vitest, node:test
+// and frameworks with the same hooks. Test files can run in parallel.
 import {
   startCluster,
   type Cluster,
@@ -11,32 +11,57 @@ import {
 import { noticeSideBySide, type Framework } from './framework.js';
 import { until, untilGone } from './wait-for.js';
 
+/** The options of {@link testCluster}. */
 export interface TestClusterOptions extends ClusterOptions {
-  /** Unless false, each test finds the cluster as it was when it had started. */
+  /** Whether to reset the cluster to its initial state before each test. Default: true. */
   readonly resetBetweenTests?: boolean;
 }
 
+/** A {@link Cluster} with helpers for tests, as returned by {@link testCluster}. */
 export interface TestCluster extends Cluster {
-  /** A namespace for one test: its name. For tests that run side by side, or beside an operator that is not started anew. */
+  /**
+   * Creates a namespace and returns its generated name. Use it for concurrent tests, or with an
+   * operator that keeps running between tests.
+   */
   newNamespace(): Promise<string>;
   /**
-   * Waits until the object is there and `isSo` says yes to it, which is asked again after every change; an error that it throws is a
-   * no, too. After `withinMs` (4000) it rejects and tells what the object is like, who wrote it, and its events.
+   * Waits until the object exists and satisfies `predicate`, and returns it. The predicate runs
+   * after every change, and an exception counts as false.
+   * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
+   * @throws Error on timeout, showing the object, its field managers and its Events.
+   * @example
+   *   await cluster.until(pod, ({ metadata }) => metadata.labels?.ready === 'true');
    */
   until<T extends object>(
     ref: ObjectRef,
     isSo?: (object: Stored<T>) => unknown,
     withinMs?: number,
   ): Promise<Stored<T>>;
+  /**
+   * Waits until the object no longer exists.
+   * @param timeoutMs The time to wait, in milliseconds. Default: 4000.
+   * @throws Error on timeout, showing the object, its field managers and its Events.
+   */
   untilGone(ref: ObjectRef, withinMs?: number): Promise<void>;
 }
 
 export type { Framework };
 
-/** To be called beside the tests, not in one. Hooks that are global, as jest's are, need no `framework`. */
+/**
+ * Registers hooks that start a cluster before the file's tests and stop it afterwards. Call it
+ * outside of any test, and use the result only in tests and hooks.
+ * @param framework The test framework's hooks. Omit it if they are global, as in jest.
+ * @throws Error if no hooks are found.
+ * @example
+ *   import * as vitest from 'vitest';
+ *   const cluster = testCluster({ crds: 'config/crd' }, vitest);
+ *   vitest.test('creates a namespace', async () => {
+ *     vitest.expect(await cluster.newNamespace()).toMatch(/^test-/);
+ *   });
+ */
 export function testCluster(
   { resetBetweenTests = true, log = printWarning, ...options }: TestClusterOptions = {},
-  framework: Framework = globalThis as Framework, // as: whether it is one is looked at next
+  framework: Framework = globalThis as Framework, // Safe because the hooks are checked below.
 ): TestCluster {
   const { beforeEach, beforeAll = framework.before, afterAll = framework.after } = framework;
   if (beforeAll === undefined || beforeEach === undefined || afterAll === undefined) {
@@ -50,7 +75,7 @@ export function testCluster(
   });
   if (resetBetweenTests) {
     noticeSideBySide(framework);
-    // Before a test, not after: hooks that other files of the project add then run on a cluster that is as new.
+    // Reset before a test, not after it, so that the project's other hooks run on a clean cluster.
     beforeEach(async () => started?.reset());
   }
   afterAll(async () => started?.stop());
@@ -60,12 +85,12 @@ export function testCluster(
   });
 }
 
-/** Most clients show them to nobody. */
+/** Prints API warnings, which most clients discard. */
 function printWarning({ warning }: LogLine): void {
   if (warning !== undefined) console.warn(warning);
 }
 
-/** The cluster that is there later, by all its names, and what tests need beside. */
+/** Returns a proxy that forwards to the cluster once it has started, and adds the test helpers. */
 function onceThere(cluster: () => Cluster): TestCluster {
   const ofTests: Pick<TestCluster, 'newNamespace' | 'until' | 'untilGone'> = {
     newNamespace: async () => {
@@ -85,5 +110,5 @@ function onceThere(cluster: () => Cluster): TestCluster {
       const member = Reflect.get(cluster(), name) as unknown;
       return typeof member === 'function' ? (member.bind(cluster()) as unknown) : member;
     },
-  }) as TestCluster; // as: the cluster has what `ofTests` has not
+  }) as TestCluster; // Safe because the proxy forwards all other members to the cluster.
 }

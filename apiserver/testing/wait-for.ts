@@ -1,12 +1,14 @@
-// Waiting for what a controller does: every state of the object is looked at, so nothing is polled and nothing missed. What did
-// not come true is told with the object as it is, who wrote it, and what Events say of it.
+// Waits for an object to reach a state. It uses a watch, so no intermediate state is missed. A
+// timeout error shows the object, its field managers and its Events.
 import { inspect } from 'node:util';
 import { ApiError, type LocalClient, type ObjectRef, type Stored } from '../index.js';
 
-/** Test frameworks give a test five seconds: the reason has to come before. */
+/**
+ * Shorter than the five-second default of test frameworks, so that this error is reported first.
+ */
 const patienceMs = 4000;
 
-/** Resolves with the first state of the object that `isSo` says yes to. */
+/** Resolves with the first state of the object that satisfies `predicate`. */
 export async function until<T extends object>(
   client: LocalClient,
   ref: ObjectRef,
@@ -51,7 +53,7 @@ async function fail(
   throw new Error(`${place.kind} ${place.name} ${what}\n${found}`);
 }
 
-/** The object as it is now, and after each change; undefined: there is none. */
+/** Yields the object's current state and every later one, or undefined while it does not exist. */
 async function* states<T>(
   client: LocalClient,
   { name, ...kind }: Place,
@@ -67,7 +69,7 @@ async function* states<T>(
         yield type === 'DELETED' ? undefined : object;
       }
     } catch (error) {
-      // The watch has lost its place: from the beginning, then.
+      // On 410 Gone, list again and restart the watch.
       if (!(error instanceof ApiError) || error.code !== 410) throw error;
     }
   }
@@ -98,7 +100,7 @@ async function state(client: LocalClient, object: Stored<object>): Promise<strin
   const events = items.map(({ type, reason, message }) => `${type} ${reason}: ${message}`);
   return [
     inspect({ ...object, metadata }, { depth: 10, breakLength: 100 }),
-    `written by\n  ${writers.join('\n  ') || 'somebody who left no name'}`,
+    `written by\n  ${writers.join('\n  ') || 'unknown'}`,
     `events\n  ${events.join('\n  ') || 'none'}`,
   ].join('\n');
 }
@@ -111,7 +113,7 @@ interface Event {
 
 const namesMax = 20;
 
-/** A name that is not there may be a typing error, or in another namespace. */
+/** Lists existing objects of the kind, to reveal a typo or a wrong namespace. */
 async function neighbours(client: LocalClient, { apiVersion, kind }: Place): Promise<string> {
   const { items } = await client.list({ apiVersion, kind }, { limit: namesMax });
   const names = items.map(({ metadata: { namespace, name } }) =>

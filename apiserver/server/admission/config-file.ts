@@ -1,5 +1,5 @@
-// The file of --admission-control-config-file, as kube-apiserver has it: an AdmissionConfiguration with a configuration for each plugin,
-// or the name of another file.
+// Reads --admission-control-config-file. As in kube-apiserver, it is an AdmissionConfiguration in
+// which each plugin has an inline configuration or the path of another file.
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../flags/config.js';
@@ -20,7 +20,10 @@ const shape = struct('AdmissionConfiguration', {
   },
 });
 
-/** What can be configured here. Of others one would expect something that does not happen. */
+/**
+ * The plugins that accept a configuration. One for any other plugin would be ignored, so it is
+ * rejected.
+ */
 const configurable = [
   'EventRateLimit',
   'ImagePolicyWebhook',
@@ -32,13 +35,13 @@ const configurable = [
   'ValidatingAdmissionWebhook',
 ];
 
-/** Files of before there was an AdmissionConfiguration hold that of one plugin, and this field. */
+/** Legacy files predate AdmissionConfiguration. Their top-level field identifies the plugin. */
 const oldForms: Readonly<Record<string, string>> = {
   imagePolicy: 'ImagePolicyWebhook',
   podNodeSelectorPluginConfig: 'PodNodeSelector',
 };
 
-/** Throws UsageError. */
+/** @throws UsageError if the file is unreadable or invalid. */
 export async function readPluginConfigurations(
   path: string,
 ): Promise<ReadonlyMap<string, JsonObject>> {
@@ -50,7 +53,7 @@ export async function readPluginConfigurations(
   }
 }
 
-/** What the file says of one plugin cannot be used. */
+/** Creates the error for an invalid plugin configuration. */
 export function wrongConfiguration(plugin: string, error: unknown): UsageError {
   const why = error instanceof Error ? error.message : String(error);
   return new UsageError(`--admission-control-config-file: ${plugin}: ${why}`);
@@ -73,7 +76,7 @@ async function read(path: string): Promise<ReadonlyMap<string, JsonObject>> {
     const { configuration } = plugin;
     if (!configurable.includes(name))
       throw new Error(
-        `a configuration of ${JSON.stringify(name)} is not implemented; there are ${configurable.join(', ')}`,
+        `a configuration of ${JSON.stringify(name)} is not implemented; configurable plugins: ${configurable.join(', ')}`,
       );
     const other = text(plugin, 'path');
     if (isJsonObject(configuration)) found.set(name, configuration);

@@ -1,7 +1,10 @@
-// Which plugins of admission run, by --enable-admission-plugins and --disable-admission-plugins, and in which order. Those that are off by
-// default are loaded when one of them is wanted.
+// Selects and orders admission plugins according to --enable-admission-plugins and
+// --disable-admission-plugins. Plugins that are off by default are loaded on demand.
 import type { AdmissionPlugin } from '../../admission/chain.js';
-import type { optionalPlugins, OptionalParts } from '../../admission/plugins/optional/optional-plugins.js';
+import type {
+  optionalPlugins,
+  OptionalParts,
+} from '../../admission/plugins/optional/optional-plugins.js';
 import { readSettings } from '../../admission/plugins/pod-security/settings.js';
 import { readLimited } from '../../admission/plugins/resource-quota/limited-resources.js';
 import type { PluginSettings } from '../../admission/plugins/default-plugins.js';
@@ -12,9 +15,9 @@ import { readPluginConfigurations, wrongConfiguration } from './config-file.js';
 import { readPrograms, type AdmissionPrograms } from './webhook-credentials.js';
 
 export interface AdmissionChoice {
-  /** Of --admission-control-config-file, by the plugin's name. */
+  /** The contents of --admission-control-config-file, by plugin name. */
   readonly configurations: ReadonlyMap<string, JsonObject>;
-  /** Undefined: the default ones are enough. */
+  /** Undefined if no additional plugin is enabled. */
   readonly optional: typeof optionalPlugins | undefined;
   readonly programs: AdmissionPrograms;
 }
@@ -27,12 +30,14 @@ export async function chooseAdmission({
       ? new Map<string, JsonObject>()
       : await readPluginConfigurations(configFile);
   const { optionalPlugins: optional } =
-    enabled.length === 0 ? {} : await import('../../admission/plugins/optional/optional-plugins.js');
+    enabled.length === 0
+      ? {}
+      : await import('../../admission/plugins/optional/optional-plugins.js');
   const programs = configurations.size === 0 ? {} : await readPrograms(configurations);
   return { configurations, optional, programs };
 }
 
-/** Throws UsageError. */
+/** @throws UsageError if a plugin's configuration is invalid. */
 export const settingsOf = (
   { admissionPlugins: { tolerationSeconds } }: Config,
   choice: AdmissionChoice,
@@ -44,11 +49,14 @@ export const settingsOf = (
 
 export interface ChosenPlugins {
   readonly plugins: readonly AdmissionPlugin[];
-  /** Asked for by name, but not there yet: worth a line in the log. */
+  /** Plugins that were requested but are not implemented. The caller logs them. */
   readonly missing: readonly string[];
 }
 
-/** `usual`: those that run by default. Throws UsageError. */
+/**
+ * Combines the default plugins with the enabled ones, in kube-apiserver's order.
+ * @throws UsageError if a plugin's configuration is invalid.
+ */
 export function chosenPlugins(
   usual: readonly AdmissionPlugin[],
   parts: OptionalParts,

@@ -1,4 +1,4 @@
-// What admission is made of: the watch caches tell it who is to be asked, and where webhooks are.
+// Builds the admission chain. Webhook configurations and policies are read from the watch caches.
 import { randomUUID } from 'node:crypto';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { askingSenders } from '../../auth/authorization/impersonation.js';
@@ -45,7 +45,7 @@ export interface AdmissionGround {
   readonly authorizer: Authorizer;
   readonly rbac: Rbac;
   readonly calling: CallingWebhooks;
-  /** The server's own. */
+  /** Returns the server's loopback client. */
   readonly client: () => LocalClient;
 }
 
@@ -114,7 +114,7 @@ export function createAdmission(
 const hasAccountController = ({ controllers }: Config): boolean =>
   chosenControllers(controllers).some(({ name }) => name === 'serviceaccount-controller');
 
-/** No flag switches them off. */
+/** Checks that are part of the API itself and cannot be disabled by a flag. */
 const partsOfTheApi = (
   { authorizer, catalog, rbac }: AdmissionGround,
   look: Lookup,
@@ -131,12 +131,13 @@ const lookupsOf = ({ catalog, caches }: AdmissionGround) => ({
   lookIn: lookupInNamespace(catalog, caches),
 });
 
-/** What a webhook made of an object is read as if a client had sent it. */
+/** Decodes, validates and defaults a mutated object as if a client had sent it. */
 const refitIn =
   ({ types, validator }: AdmissionGround): WebhookParts['refit'] =>
   (resource, value) => {
     const { gvk, schema } = shapeOf(resource, value['kind']);
-    if (schema === undefined) return value as KubeObject; // as: options of a connection, which no schema describes
+    // Safe because these are connect options, which have no schema.
+    if (schema === undefined) return value as KubeObject;
     const options = {
       gvk,
       schemaName: schema,
@@ -148,7 +149,7 @@ const refitIn =
     return object;
   };
 
-/** No client sent it, so nobody is told what a client should have sent. */
+/** Strips the prefix of a decoding error that blames the client, which did not send this object. */
 function asChanged(read: () => KubeObject): KubeObject {
   try {
     return read();
@@ -159,7 +160,7 @@ function asChanged(read: () => KubeObject): KubeObject {
   }
 }
 
-/** Of the resource, or of what a subresource takes. */
+/** Returns the kind and schema of the resource, or of the subresource that takes the given kind. */
 function shapeOf(
   { group, version, kind, schema, subresources }: Resource,
   asked: Json | undefined,

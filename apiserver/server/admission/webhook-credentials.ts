@@ -1,5 +1,5 @@
-// Programs elsewhere that admission asks, as far as a file says how they are reached and what this server shows them. What is registered in
-// the cluster itself (webhook configurations) says where it is.
+// Reads the kubeconfigs that the admission configuration file references: the ImagePolicyWebhook
+// endpoint, and the credentials to present to admission webhooks.
 import { isAbsolute } from 'node:path';
 import { expectConfiguration } from '../../admission/plugins/optional/configuration.js';
 import { text } from '../../kinds/validation/field-accessors.js';
@@ -15,9 +15,9 @@ import type { WebhookPlace } from '../../webhook-client/webhook-client.js';
 import { wrongConfiguration } from './config-file.js';
 
 export interface AdmissionPrograms {
-  /** Whom ImagePolicyWebhook asks. */
+  /** The endpoint that ImagePolicyWebhook calls. */
   readonly imagePolicy?: WebhookPlace | undefined;
-  /** What is shown to the admission webhook at `host:port`. */
+  /** Returns the credentials for the admission webhook at `host:port`. */
   readonly shownTo?: ((target: string) => WebhookCredentials | undefined) | undefined;
 }
 
@@ -25,7 +25,7 @@ const mutating = 'MutatingAdmissionWebhook';
 const validating = 'ValidatingAdmissionWebhook';
 const version = 'apiserver.config.k8s.io/v1';
 
-/** Throws UsageError. */
+/** @throws UsageError if a configuration or kubeconfig is invalid. */
 export async function readPrograms(
   configurations: ReadonlyMap<string, JsonObject>,
 ): Promise<AdmissionPrograms> {
@@ -46,7 +46,7 @@ export async function readPrograms(
     if (!equalJson(configuration, other))
       throw new Error(`it must be configured as ${mutating} is`);
     const path = text(configuration, 'kubeConfigFile');
-    // A mistyped field, too, comes out here.
+    // A misspelled field name also ends up here, as an empty path.
     if (!isAbsolute(path))
       throw new Error(linesOf([invalid('kubeConfigFile', path, 'must be an absolute file path')]));
     return usersOfKubeconfig(path);

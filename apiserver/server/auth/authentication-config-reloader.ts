@@ -1,7 +1,14 @@
-// The issuers whose tokens are taken: of --authentication-config, whose file is looked at every few seconds, or of the --oidc-* flags.
-// A new file counts when it is right and all its issuers answer; until then the old one does.
-import { Issuers, signingAlgorithms, type IssuersOptions } from '../../auth/authentication/oidc/jwt-authenticator.js';
-import { configurationOfOptions, parseConfiguration } from '../../auth/authentication/oidc/configuration.js';
+// Builds the JWT authenticators from --authentication-config or the --oidc-* flags. The file is
+// polled for changes. A new version takes effect once it is valid and all its issuers respond.
+import {
+  Issuers,
+  signingAlgorithms,
+  type IssuersOptions,
+} from '../../auth/authentication/oidc/jwt-authenticator.js';
+import {
+  configurationOfOptions,
+  parseConfiguration,
+} from '../../auth/authentication/oidc/configuration.js';
 import {
   anonymousChanged,
   anonymousTwice,
@@ -19,7 +26,7 @@ import { readNamedText } from '../flag-files.js';
 import { Reloads } from './reload-metrics.js';
 import type { SignInGround } from './authenticators.js';
 
-/** New issuers have so long to answer, and those of before so long to finish what they check. */
+/** The time that new issuers have to respond, and that old ones have to finish pending requests. */
 const changingMs = 60_000;
 
 export async function issuersOfOptions(
@@ -40,7 +47,7 @@ export async function issuersOfOptions(
   return issuers;
 }
 
-/** Rejects with UsageError. */
+/** @throws UsageError if the file is unreadable or invalid. */
 export async function followFile(
   config: Config,
   path: string,
@@ -89,7 +96,7 @@ class FollowedIssuers implements TokenJudge {
   #issuers: Issuers;
   #end: AbortController;
 
-  /** Throws an Error that says what is wrong with the text. */
+  /** @throws Error if the configuration is invalid. */
   constructor(text: string, config: Config, ground: SignInGround) {
     this.#config = config;
     this.#ground = ground;
@@ -105,7 +112,7 @@ class FollowedIssuers implements TokenJudge {
     return this.#issuers.authenticate(token, asked);
   }
 
-  /** Until the server ends. */
+  /** Reloads the file on every change until the server stops. */
   follow(path: string): Promise<void> {
     const { lifetime, ...ground } = this.#ground;
     const followed = {
@@ -127,7 +134,7 @@ class FollowedIssuers implements TokenJudge {
     return followFiles(followed, [this.#text]);
   }
 
-  /** As soon as they can take over. */
+  /** Resolves with the new issuers once their discovery has succeeded. */
   async #next(text: string): Promise<[Issuers, AbortController]> {
     const { clock, lifetime } = this.#ground;
     const rules = this.#rulesOf(text);
@@ -137,7 +144,7 @@ class FollowedIssuers implements TokenJudge {
     await Promise.race([next.find(), pause(clock, changingMs, lifetime.signal)]);
     if (next.areFound) return [next, end];
     end.abort();
-    throw new NotUsableYet('not all of its issuers answer');
+    throw new NotUsableYet('not all of its issuers are reachable');
   }
 
   #rulesOf(text: string): AuthenticationRules {

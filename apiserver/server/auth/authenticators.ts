@@ -1,5 +1,5 @@
-// Who may come in beside those that the cluster itself knows: users of OpenID Connect issuers and of a webhook, and anonymous ones. What
-// speaks to issuers is loaded when one is named.
+// Sets up OIDC, webhook and anonymous authentication. The OIDC and webhook code is loaded on
+// demand.
 import type { AnonymousRules } from '../../auth/authentication/oidc/config-validation.js';
 import type { TokenJudge } from '../../auth/authentication/bearer-token.js';
 import type { Config } from '../../flags/config.js';
@@ -11,7 +11,7 @@ import type { Log } from '../logger.js';
 import { unusable } from '../flag-files.js';
 
 export interface SignIn {
-  /** In the order in which they are asked. */
+  /** The token authenticators, in the order in which they are tried. */
   readonly judges: readonly TokenJudge[];
   readonly anonymous: AnonymousMode;
   readonly metrics: () => readonly MetricFamily[];
@@ -23,7 +23,7 @@ export interface SignInGround {
   readonly log: Log;
 }
 
-/** Rejects with UsageError for a file that cannot be used. */
+/** @throws UsageError if a configuration file is unreadable or invalid. */
 export async function openSignIn(config: Config, ground: SignInGround): Promise<SignIn> {
   const ofIssuers = await openIssuers(config, ground);
   const { webhook } = config.signIn;

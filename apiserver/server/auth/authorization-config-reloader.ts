@@ -1,4 +1,5 @@
-// The authorizers of --authorization-config, as the file names them now: it is read again when it changes, and counts if it can be used.
+// Loads --authorization-config, and replaces the authorizers whenever the file changes and is
+// valid.
 import { createHash } from 'node:crypto';
 import type { Authorizers, NamedMode } from '../../auth/authorization/union-authorizer.js';
 import { metric, type MetricFamily } from '../../../store/index.js';
@@ -8,7 +9,7 @@ import { Reloads } from './reload-metrics.js';
 
 const flag = 'authorization-config';
 
-/** Rejects when the file cannot be used now. Returns what metrics tell of it. */
+/** Returns a function that collects the reload metrics. Rejects if the initial file is invalid. */
 export async function followAuthorizers(
   path: string,
   open: (choices: readonly AuthorizerChoice[]) => Promise<readonly NamedMode[]>,
@@ -46,7 +47,7 @@ const infoOf = (source: string): MetricFamily =>
   metric(
     'gauge',
     'apiserver_authorization_config_controller_last_config_info',
-    'The authorization configuration that counts, by its hash.',
+    'Hash of the authorization configuration in use.',
     1,
     { hash: `sha256:${createHash('sha256').update(source).digest('hex')}` },
   );

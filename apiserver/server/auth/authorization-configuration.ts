@@ -1,4 +1,4 @@
-// The file of --authorization-config: an AuthorizationConfiguration, whose authorizers are asked in their order.
+// Parses and validates the AuthorizationConfiguration in --authorization-config.
 import type { WebhookSettings } from '../../auth/authorization/webhook/settings.js';
 import { authorizationTypes, type AuthorizationMode } from '../../flags/parser/value-parsers.js';
 import { child, children, text } from '../../kinds/validation/field-accessors.js';
@@ -15,9 +15,9 @@ import { webhookOfFile } from './webhook-authorizer-config.js';
 
 export interface AuthorizerChoice {
   readonly type: AuthorizationMode;
-  /** In metrics. */
+  /** The name used in metrics. */
   readonly name: string;
-  /** Of a Webhook. */
+  /** Set only for the type Webhook. */
   readonly webhook?: WebhookSettings | undefined;
 }
 
@@ -36,7 +36,7 @@ const configuration: ConfigKind = {
   }),
 };
 
-/** Throws an Error that says what is wrong. */
+/** @throws Error that names the invalid field. */
 export async function authorizersIn(source: string): Promise<readonly AuthorizerChoice[]> {
   const file = readConfigFile(source, configuration);
   const choices: AuthorizerChoice[] = [];

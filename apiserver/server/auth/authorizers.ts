@@ -1,5 +1,5 @@
-// Who says what users may do: those that --authorization-mode names, or the file of --authorization-config, in their order. What a
-// server is not asked for is not loaded.
+// Builds the authorizer chain from --authorization-mode or --authorization-config. Optional
+// authorizers are loaded on demand.
 import { readFile } from 'node:fs/promises';
 import { Authorizers, type NamedMode } from '../../auth/authorization/union-authorizer.js';
 import { alwaysAllow, alwaysDeny, type Mode } from '../../auth/authorization/always-allow-deny.js';
@@ -17,16 +17,18 @@ import type { WebhookAuthorizers } from './webhook-authorizers.js';
 
 export interface OpenedAuthorizers {
   readonly authorizer: Authorizers;
-  /** Also where it decides nothing: nobody gives away what he does not have. */
+  /** Present even without the RBAC mode, because privilege escalation checks need it. */
   readonly rbac: Rbac;
-  /** Begins to follow what they go by; decisions wait until all is known that there is now. */
+  /**
+   * Starts watching the objects that authorizers depend on. Decisions wait for the initial sync.
+   */
   readonly follow: (followed: Followed) => void;
   readonly metrics: () => readonly MetricFamily[];
 }
 
 export type AuthorizerGround = Pick<FollowedFiles<unknown>, 'clock' | 'log' | 'signal'>;
 
-/** Throws UsageError. */
+/** @throws UsageError if an authorizer's configuration is invalid. */
 export async function openAuthorizers(
   config: AuthorizationConfig,
   ground: AuthorizerGround,
@@ -68,7 +70,7 @@ async function inWordsOf<T>(what: string, open: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Each is made when it is first wanted, and there once; webhooks are many. */
+/** Creates authorizers on demand. Each type is a singleton, except Webhook. */
 class AllAuthorizers {
   readonly rbac: Rbac;
   readonly #config: AuthorizationConfig;

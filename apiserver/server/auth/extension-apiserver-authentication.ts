@@ -1,8 +1,11 @@
-// What other API servers of the cluster are told of this one's users: whose certificates it takes, and which proxies it believes.
+// Builds the data that tells aggregated API servers which client CAs and front proxies to trust.
 import type { Config } from '../../flags/config.js';
 import type { Credentials } from '../certs/credential-files.js';
 
-/** By the names that the ConfigMap `extension-apiserver-authentication` has. `authorities`: of all servers. */
+/**
+ * Returns the data of the ConfigMap `extension-apiserver-authentication`.
+ * @param serverCas The CAs of all servers that share the store.
+ */
 export function authenticationInfoOf(
   { frontProxy }: Pick<Config, 'frontProxy'>,
   { clientAuthorities, proxyAuthorities }: Credentials,
@@ -21,5 +24,5 @@ export function authenticationInfoOf(
   };
 }
 
-/** Files may end without a line feed. */
+/** PEM files may lack a final newline. */
 const whole = (pem: string): string => (pem.endsWith('\n') ? pem : `${pem}\n`);

@@ -1,4 +1,5 @@
-// Reloads: how often a changed file of authenticators or authorizers was taken, or not, and when last; under upstream's names.
+// Metrics for reloads of the authentication and authorization configuration, under upstream's
+// names.
 import type { Clock, MetricFamily } from '../../../store/index.js';
 
 export class Reloads {
@@ -23,12 +24,12 @@ export class Reloads {
     return [
       {
         ...{ name: `${this.#prefix}s_total`, type: 'counter' },
-        help: 'How often the changed file was taken, or not.',
+        help: 'Total number of automatic configuration reloads, by status.',
         lines: lines(Object.entries(this.#times)),
       },
       {
         ...{ name: `${this.#prefix}_last_timestamp_seconds`, type: 'gauge' },
-        help: 'When that was last.',
+        help: 'Unix time of the last automatic configuration reload, by status.',
         lines: lines(this.#lastSeconds),
       },
     ];

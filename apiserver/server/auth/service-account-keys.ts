@@ -1,5 +1,5 @@
-// The keys of service account tokens: the one that this server signs with, those that its flags name, and those of the servers that
-// share its store. Each keeps its own to itself; the others are told the public half (apiserver/server/certs/shared-ca-bundle.ts).
+// Manages the keys of ServiceAccount tokens: this server's signing key, the verification keys from
+// flags, and the public keys of other servers that share the store. Private keys are never shared.
 import { join } from 'node:path';
 import type { FindObject } from '../../auth/authentication/bound-object-lookup.js';
 import {
@@ -35,7 +35,10 @@ function keysIn(pem: string): readonly AccountKey[] {
   }
 }
 
-/** From now on there are tokens. Rejects with UsageError for a file that cannot be used. */
+/**
+ * Enables issuing and verifying ServiceAccount tokens.
+ * @throws UsageError if a key file is unreadable or invalid.
+ */
 export async function openAccountTokens(
   config: Config,
   ground: TrustGround,
@@ -50,7 +53,7 @@ export async function openAccountTokens(
   });
 }
 
-/** Of what there is now. */
+/** Returns a lookup of current core/v1 objects in the watch caches. */
 export function findIn({ catalog, caches }: RestDeps): FindObject {
   const look = lookupIn(catalog, caches);
   return (plural, path) => look({ group: '', version: 'v1', plural }, path);
@@ -67,7 +70,7 @@ async function openKeys(
   const named = await Promise.all(
     keyFiles.map((path) => readNamed('service-account-key-file', path, readAccountKeys)),
   );
-  /** What it signed with before: who has such a token keeps it. */
+  /** Previous signing keys, so that tokens issued before a rotation stay valid. */
   const former: SigningKey[] = [];
   let ofOthers: readonly AccountKey[] = [];
   let keys: AccountKeys;
@@ -86,10 +89,10 @@ async function openKeys(
     ...{ shared: publicKeys, own: () => publicHalf(signing), changed: learn },
   };
   const changed = async (key: SigningKey): Promise<void> => {
-    // The others know it before there are tokens of it.
+    // Publish the key first, so that other servers can verify the first token that it signs.
     if (!config.inMemory)
       await publishNext(sharing, publicHalf(key)).catch((cause: unknown) => {
-        throw new NotUsableYet('the other servers cannot be told of it', { cause });
+        throw new NotUsableYet('cannot publish the public key to the other servers', { cause });
       });
     former.push(signing);
     signing = key;
@@ -112,11 +115,14 @@ const publicHalf = ({ publicKey }: SigningKey): string =>
 interface OwnKey {
   readonly signing: SigningKey;
   readonly pem: string;
-  /** Undefined: it is nowhere but here. */
+  /** Undefined if the key exists only in memory. */
   readonly path: string | undefined;
 }
 
-/** Unless one is named, it is made at the first start, and kept beside the certificates. */
+/**
+ * Unless a flag provides the key, it is generated on the first start and stored with the
+ * certificates.
+ */
 async function openSigningKey({
   dataDir,
   inMemory,

@@ -1,5 +1,5 @@
-// Before there were roles a user of --token-auth-file could do everything: whoever starts the server shall know why he no longer can, and
-// how that is mended.
+// Warns at startup about users in --token-auth-file that have no RBAC binding, and suggests a fix.
+// Before RBAC was implemented, these users had full access.
 import { nodeOf } from '../../auth/authorization/node/identity.js';
 import type { Rbac } from '../../auth/authorization/rbac/rbac-authorizer.js';
 import type { Config } from '../../flags/config.js';
@@ -8,7 +8,7 @@ import type { Ground } from '../server-context.js';
 
 const shownMax = 10;
 
-/** Where others than roles decide nobody can tell. Nodes have their rights without a role. */
+/** Skips the check if other authorizers may grant access. Nodes need no role binding. */
 export async function tellPowerless(
   { authorization: { modes } }: Config,
   { credentials, log }: Pick<Ground, 'credentials' | 'log'>,

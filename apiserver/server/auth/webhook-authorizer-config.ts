@@ -1,4 +1,4 @@
-// A webhook of --authorization-mode=Webhook, or of a file's `authorizers`, as the authorizer needs it.
+// Builds the settings of an authorization webhook from flags or from an AuthorizationConfiguration.
 import type { Expressed } from '../../auth/cel-expression.js';
 import { compileCondition } from '../../auth/authorization/webhook/match-conditions.js';
 import type { WebhookSettings } from '../../auth/authorization/webhook/settings.js';
@@ -20,7 +20,10 @@ export async function webhookOfFlags({
   return { ...usual, ...others, name: 'default', place };
 }
 
-/** `webhook` of an authorizer in a file. Throws an Error that says what is wrong. */
+/**
+ * Parses the `webhook` field of an authorizer.
+ * @throws Error that names the invalid field.
+ */
 export async function webhookOfFile(name: string, webhook: JsonObject): Promise<WebhookSettings> {
   const version = oneOf(webhook, 'subjectAccessReviewVersion', ['v1', 'v1beta1']);
   const policy = oneOf(webhook, 'failurePolicy', ['NoOpinion', 'Deny']);

@@ -1,5 +1,8 @@
-// The webhooks that are asked about access: what they share. Loaded when there is one.
-import { WebhookAuthorizer, type WebhookGround } from '../../auth/authorization/webhook/webhook-authorizer.js';
+// Creates webhook authorizers that share one client and one set of metrics. Loaded on demand.
+import {
+  WebhookAuthorizer,
+  type WebhookGround,
+} from '../../auth/authorization/webhook/webhook-authorizer.js';
 import { WebhookMetrics } from '../../auth/authorization/webhook/webhook-metrics.js';
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
 import { laterTurn } from '../../../runtime/scheduler/yield.js';
@@ -24,7 +27,7 @@ export class WebhookAuthorizers {
     return this.#metrics.families();
   }
 
-  /** `flags` say where it is when no file does. */
+  /** Falls back to `flags` if the authorizer does not come from a configuration file. */
   async open(
     { webhook }: AuthorizerChoice,
     flags: AuthorizationConfig['webhook'],

@@ -1,5 +1,5 @@
-// Trust: whose client certificates this server takes, and what its kubeconfigs say; kept up to date while servers that
-// share the store come and go (shared-ca-bundle.ts).
+// Tracks the CAs that this server trusts for client certificates and writes into kubeconfigs. The
+// bundle changes as servers that share the store join and leave.
 import type { Authenticator } from '../../auth/authentication/authenticator.js';
 import type { Pki } from '../../pki/pki.js';
 import type { Config } from '../../flags/config.js';
@@ -19,29 +19,29 @@ export interface TrustGround {
 }
 
 export interface Trust {
-  /** Of all servers, this one's first. */
+  /** The CAs of all servers, starting with this server's. */
   readonly authorities: readonly string[];
-  /** PEM: what a client checks this server's certificate against. */
+  /** The PEM bundle with which clients verify this server. */
   readonly ofServer: string;
-  /** The same, in an order that all servers keep. */
+  /** The same bundle, sorted so that it is identical on all servers. */
   readonly bundle: string;
-  /** What other API servers are told of whom this one lets in. */
+  /** The data of the ConfigMap `extension-apiserver-authentication`. */
   readonly authenticationInfo: Readonly<Record<string, string>>;
-  /** Authorities have come or gone. Returns how to stop listening. */
+  /** Subscribes to changes of the CAs or certificates. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
-  /** From now on the listener, who authenticates and what `changed` does follow what comes and goes. */
+  /** Updates the listener and the authenticator and calls `changed`, now and after every change. */
   serve(doors: Doors, changed: () => Promise<void>): Promise<void>;
-  /** Credentials or certificates of this server are others now. */
+  /** Signals that this server's credentials or certificates were replaced. */
   renewed(): void;
 }
 
-/** Where the trust counts. */
+/** The components that depend on the CA bundle. */
 export interface Doors {
   readonly listener: Pick<Listener, 'secure'>;
   readonly authenticator: Pick<Authenticator, 'trust'>;
 }
 
-/** Returns how to leave. */
+/** Creates a subscribe function, which returns the matching unsubscribe function. */
 const joining =
   (listeners: Set<() => void>) =>
   (listener: () => void): (() => void) => {
@@ -51,7 +51,7 @@ const joining =
     };
   };
 
-/** A store in memory has no other servers. */
+/** An in-memory store has no other servers, so nothing is published to it. */
 export async function openTrust(
   config: Config,
   { store, clock, lifetime, credentials, log }: TrustGround,
@@ -86,7 +86,8 @@ export async function openTrust(
     get authorities() {
       return authorities;
     },
-    // Whoever serves with a certificate of their own is trusted by it; else by the authorities of all servers.
+    // A user-provided serving certificate is trusted directly. Otherwise clients trust the CAs of
+    // all servers.
     get ofServer() {
       return credentials.serving?.certificate ?? authorities.join('');
     },
@@ -105,7 +106,7 @@ export async function openTrust(
         const ofUsers = [...authorities, ...clientAuthorities];
         listener.secure(credentials.serving ?? pki.serving, [...ofUsers, ...proxyAuthorities]);
         authenticator.trust(ofUsers, proxyAuthorities);
-        // One after the other, so that what is known last stays.
+        // Serialize the calls, so that the latest state is written last.
         told = told.then(changed, changed);
         return told;
       };

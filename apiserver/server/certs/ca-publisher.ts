@@ -1,6 +1,5 @@
-// Publishes a server's authority, or another text of its own, to those that share its store. A server with a folder comes back
-// with the same one, so it stays. Without a folder it ends with the process: it is bound to a lease, which the server keeps as
-// long as it lives.
+// Publishes a server's CA certificate or public key to the shared store. The entry is permanent if
+// the server has a data directory. Otherwise it is attached to a lease that the server keeps alive.
 import { encodeKey } from '../../storage/store-keys.js';
 import { pause, StoreError, type Clock, type KeyValueStore } from '../../../store/index.js';
 
@@ -8,11 +7,11 @@ export interface OwnAuthority {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Where it lies in the store. */
+  /** The storage key. */
   readonly key: string;
-  /** PEM. */
+  /** The PEM data to publish. */
   readonly own: string;
-  /** Its key is in a folder. */
+  /** True if the private key is stored in a data directory. */
   readonly isKept: boolean;
 }
 
@@ -52,9 +51,9 @@ async function keepAlive(authority: OwnAuthority, first: bigint): Promise<void> 
       }
       await store.keepLeaseAlive(lease);
     } catch (error) {
-      // Else it expires by itself.
+      // If revocation failed, the lease expires on its own.
       if (signal.aborted) return;
-      // The store was away for longer than the lease holds; or it still is, and the next time tells.
+      // Publish again if the lease expired during an outage. Other errors are retried next time.
       if (error instanceof StoreError && error.code === 'lease-not-found')
         lease = await putLeased(authority).catch(() => lease);
     }

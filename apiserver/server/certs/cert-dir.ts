@@ -1,11 +1,11 @@
-// An empty --cert-dir, as kube-apiserver treats it: it gets a certificate, which who started the server may read and trust.
+// Generates a self-signed serving certificate in an empty --cert-dir, as kube-apiserver does.
 import { existsSync } from 'node:fs';
 import { servingHosts } from '../../pki/serving-sans.js';
 import { openSelfSigned } from '../../pki/self-signed.js';
 import type { Config } from '../../flags/config.js';
 import { systemTimeMs } from '../../../store/index.js';
 
-/** What is there stays, whoever made it. */
+/** Never overwrites an existing certificate or key. */
 export async function fillCertDir(config: Config): Promise<void> {
   const { certDirFiles, servingFiles, bindAddress, serviceIpRanges } = config;
   if (certDirFiles === undefined || servingFiles !== undefined) return;

@@ -1,4 +1,4 @@
-// What the files named by flags say about who may come in. A file that cannot be used is a UsageError.
+// Reads the token, CA and certificate files that flags name. An invalid file causes a UsageError.
 import { existsSync } from 'node:fs';
 import type { KeyPair } from '../../pki/certificates.js';
 import { certificatesOf } from '../../auth/authentication/certificate-chain.js';
@@ -6,15 +6,15 @@ import { parseTokenFile, StaticTokens } from '../../auth/authentication/bearer-t
 import { UsageError, type Config } from '../../flags/config.js';
 import { readNamed, readNamedText } from '../flag-files.js';
 
-/** As they are now: files that change are read again (rotation.ts). */
+/** The current contents of the files. rotation.ts reloads CAs and certificates when they change. */
 export interface Credentials {
-  /** Of --token-auth-file. */
+  /** The tokens from --token-auth-file. */
   readonly tokens: readonly StaticTokens[];
-  /** PEM of --client-ca-file. */
+  /** The PEM bundle from --client-ca-file. */
   readonly clientAuthorities: readonly string[];
-  /** PEM of --requestheader-client-ca-file. */
+  /** The PEM bundle from --requestheader-client-ca-file. */
   readonly proxyAuthorities: readonly string[];
-  /** Of --tls-cert-file or --cert-dir. */
+  /** The key pair from --tls-cert-file or --cert-dir. */
   readonly serving: KeyPair | undefined;
 }
 
@@ -43,7 +43,10 @@ export async function readCredentials(config: Config): Promise<RenewedCredential
   };
 }
 
-/** Where any name will do, whoever has a certificate of an authority of both could speak for everybody. Texts are PEM. */
+/**
+ * Rejects a CA that is in both PEM bundles. Without --requestheader-allowed-names, any user with a
+ * certificate from that CA could act as a front proxy and assume any identity.
+ */
 export function refuseClientsAsProxies(
   proxies: readonly string[],
   clients: readonly string[],
@@ -53,7 +56,7 @@ export function refuseClientsAsProxies(
   const known = new Set(printsOf(clients));
   if (printsOf(proxies).some((print) => known.has(print)))
     throw new UsageError(
-      '--requestheader-client-ca-file: users have certificates of this authority, too; say with --requestheader-allowed-names which of them are proxies',
+      '--requestheader-client-ca-file: this CA also signs user certificates; set --requestheader-allowed-names to the common names of your proxies',
     );
 }
 
@@ -72,7 +75,10 @@ export const flagOf = ({ servingFiles }: Config): string =>
 const keyFlagOf = ({ servingFiles }: Config): string =>
   servingFiles === undefined ? 'cert-dir' : 'tls-private-key-file';
 
-/** Throws an Error unless all in it can be read: of an authority that cannot be, nobody would know whose certificates it gave. */
+/**
+ * Throws unless every certificate in the bundle parses, because the clients of an unparsable CA
+ * could not be identified.
+ */
 export function checkCertificate(pem: string): string {
   try {
     if (certificatesOf(pem).length > 0) return pem;

@@ -1,5 +1,5 @@
-// The admin's kubeconfig as a file: written at every start, and again when other servers' authorities come to be trusted; for a
-// cluster without a folder when somebody asks for it.
+// Writes the admin kubeconfig at startup and whenever the CA bundle changes. A cluster without a
+// data directory gets a temporary file on demand.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
@@ -9,8 +9,9 @@ import { writeKubeconfig } from '../../pki/kubeconfig.js';
 import type { Config } from '../../flags/config.js';
 
 /**
- * Where it goes. A server in memory takes no lock, so another may run on the same folder: that one's kubeconfig stays as it is,
- * and the new one has its port in its name. `ownUrl` is served already: whoever had it before is gone.
+ * Returns the path to write to. An in-memory server does not lock the data directory, so the
+ * existing file may belong to another running server. In that case the port is appended to the new
+ * file's name. A file that points to `ownUrl` is stale, because this server already listens there.
  */
 export async function placeOfKubeconfig(
   {
@@ -43,7 +44,7 @@ function isListening({ hostname, port }: URL): Promise<boolean> {
   });
 }
 
-/** `path` undefined: nowhere. */
+/** Does nothing if `path` is undefined. */
 export async function keepKubeconfig(path: string | undefined, text: string): Promise<void> {
   if (path === undefined) return;
   try {
@@ -54,10 +55,13 @@ export async function keepKubeconfig(path: string | undefined, text: string): Pr
   }
 }
 
-/** That of a cluster in a program: in a folder of its own, made with the first use. */
+/** The kubeconfig of a library cluster. It is written to a temporary directory on first use. */
 export class KubeconfigFile {
   readonly #text: () => string;
-  /** Also for who ends without stop(), as failing tests do: it lets in an administrator. */
+  /**
+   * Also runs at process exit, because failing tests may skip stop() and the file holds admin
+   * credentials.
+   */
   readonly #remove = (): void => {
     this.remove();
   };
@@ -84,7 +88,7 @@ export class KubeconfigFile {
   }
 }
 
-/** Node warns of more than ten; there may be as many as there are clusters. */
+/** Raises the listener limit, because Node.js warns above ten and each cluster may add one. */
 function runAtExit(work: () => void): void {
   const max = process.getMaxListeners();
   if (max > 0) process.setMaxListeners(Math.max(max, process.listenerCount('exit') + 1));

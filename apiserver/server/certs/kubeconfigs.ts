@@ -1,5 +1,5 @@
-// The kubeconfigs a server gives out: the admin's, and one for whoever is named, with a certificate made for them. These go by the
-// system's time, whatever the cluster's own clock says: so do those who check them, on both sides.
+// Generates kubeconfigs with client certificates. Certificates use the system time, not the
+// cluster's injected clock, because TLS verification does too.
 import { kubeconfigText } from '../../pki/kubeconfig.js';
 import { issueClientCertificate, type Pki } from '../../pki/pki.js';
 import { systemTimeMs } from '../../../store/index.js';
@@ -20,7 +20,7 @@ export class Kubeconfigs {
     return this.#text('frontdesk-admin', this.#pki.admin);
   }
 
-  /** Nobody needs to know the user before. */
+  /** Issues a certificate for any username. The user does not have to be registered. */
   async of(name: string, groups: readonly string[]): Promise<string> {
     const subject = { commonName: name, organizations: groups };
     return this.#text(name, await issueClientCertificate(this.#pki, subject, systemTimeMs()));

@@ -1,5 +1,5 @@
-// What the store's TLS listeners are given: files named by flags, or a certificate made here. Texts are PEM. A file that
-// cannot be used is a UsageError naming its flag.
+// Loads or generates the PEM material for the store's TLS listeners. An invalid file causes a
+// UsageError that names its flag.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -15,9 +15,11 @@ import { checkCertificate } from './credential-files.js';
 import { readTlsRules } from './peer-verification.js';
 
 export interface ListenerTls extends KeyPair {
-  /** Authorities of the other side's certificates; undefined: none is asked for, and as a client any server is believed. */
+  /**
+   * The CA bundle that verifies the remote side. If undefined, no client certificate is requested.
+   */
   readonly trusted: string | undefined;
-  /** Who comes must present a certificate of `trusted`. */
+  /** Whether clients must present a certificate signed by a CA in `trusted`. */
   readonly requiresClientCert: boolean;
   readonly rules: TlsRules;
 }
@@ -26,11 +28,14 @@ export interface TlsRequest {
   readonly whose: 'client' | 'peer';
   readonly files: TlsFiles;
   readonly listenUrls: readonly string[];
-  /** Where a certificate made here is kept; undefined: nowhere. */
+  /** The directory for a generated certificate. If undefined, it is not persisted. */
   readonly directory: string | undefined;
 }
 
-/** Undefined: no listener speaks TLS. A certificate that is given goes before one that is made. */
+/**
+ * Returns undefined if no listener uses TLS. A provided certificate takes precedence over a
+ * generated one.
+ */
 export async function readListenerTls(request: TlsRequest): Promise<ListenerTls | undefined> {
   const { whose, files, listenUrls } = request;
   if (!listenUrls.some(isSecure)) return undefined;
@@ -50,7 +55,7 @@ export async function readListenerTls(request: TlsRequest): Promise<ListenerTls 
           paths: selfSignedPaths(request.directory),
         })
       : await readKeyPair(prefix, certificate, key);
-  // As etcd: an authority that is given is one that is asked for.
+  // As in etcd, setting a trusted CA implies that client certificates are required.
   const rules = files.limits && readTlsRules(files.limits, crlFlags[whose]);
   return { ...pair, trusted, requiresClientCert: trusted !== undefined, rules: rules ?? {} };
 }
@@ -62,7 +67,10 @@ const selfSignedPaths = (directory: string | undefined): SelfSignedRequest['path
 
 const crlFlags = { client: 'client-crl-file', peer: 'peer-crl-file' } as const;
 
-/** Of --PREFIXcert-file and --PREFIXkey-file. Error: UsageError. */
+/**
+ * Reads the files of `--<prefix>cert-file` and `--<prefix>key-file`.
+ * @throws UsageError if a file is invalid or the key does not match.
+ */
 export async function readKeyPair(
   prefix: string,
   certificate: string,
@@ -84,7 +92,7 @@ export async function readKeyPair(
   return { certificate: certificatePem, key: keyPem };
 }
 
-/** What a made certificate is good for: the hosts listened on, and this machine. */
+/** Returns the SANs of a generated certificate: the listen hosts and this machine's names. */
 function hostsOf(listenUrls: readonly string[]): string[] {
   const named = listenUrls
     .filter((url) => !isSocketFile(url))

@@ -1,5 +1,5 @@
-// What etcd's flags ask of a certificate beyond its authority's signature: not to be on a revocation list, and one of a
-// few names. The list is read again whenever its file changes, so revoking somebody needs no restart.
+// Implements etcd's additional certificate checks: the CRL and the allowed names. The CRL is
+// reloaded when its file changes, so revocation needs no restart.
 import type { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -12,7 +12,10 @@ import type { TlsRules } from '../../../store/index.js';
 
 type Refusal = NonNullable<TlsRules['refusal']>;
 
-/** Errors: UsageError for a revocation list that cannot be used. `flag`: its name. */
+/**
+ * @param flag The name of the CRL flag, for error messages.
+ * @throws UsageError if the CRL is unreadable or invalid.
+ */
 export function readTlsRules(limits: TlsLimits, flag: string): TlsRules {
   const { crlFile, allowedNames, allowedHosts, ciphers, minVersion, maxVersion } = limits;
   const refusals: Refusal[] = [];
@@ -29,7 +32,7 @@ export function readTlsRules(limits: TlsLimits, flag: string): TlsRules {
   };
 }
 
-/** In etcd's words. */
+/** Returns etcd's error message unless the certificate is allowed. */
 const isNot = (isAllowed: boolean): string | undefined =>
   isAllowed ? undefined : 'client certificate authentication failed';
 
@@ -46,7 +49,7 @@ const firstOf =
 const namesOf = (certificate: X509Certificate): SubjectNames =>
   subjectNames(certificate.toLegacyObject().subject);
 
-/** Who goes around the API must be one that may do everything there. */
+/** Requires `system:masters`, because the etcd API bypasses Kubernetes authorization. */
 export const administratorsOnly: Refusal = (certificate) =>
   isNot(namesOf(certificate).organizations.includes(mastersGroup));
 
@@ -74,7 +77,7 @@ function revocation(path: string, flag: string): Refusal {
     try {
       read();
     } catch (error) {
-      // Who cannot be looked up may have been revoked.
+      // Fail closed: without the CRL, the certificate may have been revoked.
       return String(error);
     }
     for (let one: X509Certificate | undefined = certificate; one; one = one.issuerCertificate) {

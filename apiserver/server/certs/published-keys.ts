@@ -1,6 +1,6 @@
-// What a server with a folder has told the others to trust, noted in that folder. A server that starts with another key than it
-// ended with takes it all back: who replaces a stolen key must not find that the store has kept it. A key that was changed while the
-// server ran is a rotation, and what was signed before it holds on.
+// Records in the data directory which CAs and public keys this server has published. If it restarts
+// with a different key, it withdraws all earlier ones, so that replacing a stolen key revokes it. A
+// key change at runtime is a rotation, and earlier signatures stay valid.
 import { join } from 'node:path';
 import { readIfThere, writePrivate } from '../../pki/pki.js';
 import { encodeKey } from '../../storage/store-keys.js';
@@ -11,13 +11,13 @@ export interface Published {
   readonly store: KeyValueStore;
   readonly log: Log;
   readonly dataDir: string;
-  /** Of the file: what sort of keys these are. */
+  /** The type of key, used as the record's file name. */
   readonly sort: string;
-  /** In the store, of what the server has now. */
+  /** The storage key of the server's current CA or public key. */
   readonly key: string;
 }
 
-/** At a start, before `key` is published. */
+/** Must be called at startup, before `key` is published. */
 export async function withdrawReplaced(published: Published): Promise<void> {
   const { store, log, key: own } = published;
   const earlier = await noted(published);
@@ -30,16 +30,16 @@ export async function withdrawReplaced(published: Published): Promise<void> {
   await note(published, [own]);
 }
 
-/** While the server runs, before `key` is published. */
+/** Must be called on rotation, before `key` is published. */
 export async function noteRotation(published: Published): Promise<void> {
   const earlier = (await noted(published)).filter((each) => each !== published.key);
   await note(published, [...earlier, published.key]);
 }
 
-/** Not in pki/: who wants new keys deletes that. */
+/** The records are outside pki/, because operators delete that directory to get new keys. */
 const folderOf = ({ dataDir }: Published): string => join(dataDir, 'published');
 
-/** One key a line; the last is in use. */
+/** The file has one storage key per line, and the last one is current. */
 async function noted(published: Published): Promise<readonly string[]> {
   const text = (await readIfThere(join(folderOf(published), published.sort))) ?? '';
   return text.split('\n').filter((line) => line !== '');

@@ -1,5 +1,5 @@
-// What a server proves itself with, and whom it believes, while it runs: files that flags name are followed, and the certificates
-// that it made itself are made again before they expire. Its authority holds for ten years, and is replaced by a start only.
+// Rotates certificates at runtime: reloads the files that flags name, and renews generated
+// certificates before they expire. The server's CA lasts ten years and is replaced only at startup.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Config } from '../../flags/config.js';
 import type { KeyPair } from '../../pki/certificates.js';
@@ -17,7 +17,7 @@ import type { Trust, TrustGround } from './ca-bundle.js';
 
 const dayMs = 24 * 3600 * 1000;
 
-/** A Pki whose certificates are those of now. */
+/** A Pki that always returns the latest certificates. */
 export class OwnPki implements Pki {
   readonly #request: Omit<PkiRequest, 'nowMs'>;
   #pki: Pki;
@@ -47,7 +47,7 @@ export class OwnPki implements Pki {
     return this.#pki.admin;
   }
 
-  /** False: those there are hold for more than a month. */
+  /** Returns false if the current certificates are valid for more than a month. */
   async renew(nowMs: number): Promise<boolean> {
     const made = await openPki({ ...this.#request, nowMs, known: this.#pki });
     if (made.serving === this.serving && made.admin === this.admin) return false;
@@ -62,7 +62,7 @@ export interface Renewed extends Omit<TrustGround, 'credentials'> {
   readonly trust: Pick<Trust, 'renewed'>;
 }
 
-/** Until the server ends. */
+/** Runs until the server stops. */
 export function renewWhileRunning(config: Config, renewed: Renewed): void {
   void renewOwn(renewed);
   const { credentials, trust, clock, log, lifetime } = renewed;
@@ -89,7 +89,7 @@ export function renewWhileRunning(config: Config, renewed: Renewed): void {
       pairOf,
       (pair) => (credentials.serving = pair),
     );
-  /** As at the start: users are no proxies. */
+  /** Repeats the startup check that user CAs and proxy CAs are distinct. */
   const checked = (all: readonly string[], proxies = all, clients = all): readonly string[] => {
     if (frontProxy.allowedNames.length === 0)
       refuseClientsAsProxies(proxies, [renewed.pki.authority, ...clients]);
@@ -117,10 +117,10 @@ export function renewWhileRunning(config: Config, renewed: Renewed): void {
 
 const authorityOf = ([pem = '']: readonly string[]): readonly string[] => [checkCertificate(pem)];
 
-/** Throws an Error while only one of the two has been replaced. */
+/** Throws if the key does not match, which happens while only one file has been replaced. */
 function pairOf([certificate = '', key = '']: readonly string[]): KeyPair {
   if (!new X509Certificate(checkCertificate(certificate)).checkPrivateKey(createPrivateKey(key)))
-    throw new Error('the key is not that of the certificate');
+    throw new Error('the private key does not match the certificate');
   return { certificate, key };
 }
 

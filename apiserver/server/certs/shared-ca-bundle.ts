@@ -1,8 +1,9 @@
-// SharedTrust: servers that share a store trust each other's certificate authorities. Each has its own, whose key never
-// leaves its folder; what they share, through the store, are the authorities' certificates, which are public. So every
-// server takes the client certificates of all, and a kubeconfig that names all authorities works at every server.
-// The same way each server tells the others the public half of the key that its service account tokens are signed with.
-// Who can write these keys can write every object anyway; who can only read them learns nothing.
+// Lets servers that share a store trust each other. Each publishes its CA certificate and its
+// ServiceAccount public key there, so client certificates and tokens work on every server. Private
+// keys never leave a server.
+//
+// This adds no exposure: the values are public, and write access to these storage keys already
+// implies write access to every object.
 import { X509Certificate } from 'node:crypto';
 import { encodeKey } from '../../storage/store-keys.js';
 import { pause, prefixEnd, type Clock, type KeyValueStore } from '../../../store/index.js';
@@ -10,12 +11,12 @@ import type { Log } from '../logger.js';
 import { publishAuthority } from './ca-publisher.js';
 import { noteRotation, withdrawReplaced, type Published } from './published-keys.js';
 
-/** What servers tell each other: texts of one sort. */
+/** Describes one type of PEM data that servers share. */
 export interface Shared {
-  /** Below the root. No kind of object, built in or custom, has a path that begins with a dot. */
+  /** The key prefix below the root. No resource path starts with a dot, so it cannot collide. */
   readonly folder: string;
   readonly nameOf: (pem: string) => string;
-  /** What somebody else has put there may be anything. */
+  /** Validates an entry, because other writers may have stored anything. */
   readonly isGood: (pem: string, nowMs: number) => boolean;
 }
 
@@ -26,19 +27,19 @@ export const authorities: Shared = {
 };
 
 export interface TrustRequest {
-  /** Default: authorities. */
+  /** Default: CA certificates. */
   readonly shared?: Shared;
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Of the registry's keys, e.g. `/registry`. */
+  /** The prefix of all storage keys, such as `/registry`. */
   readonly root: string;
-  /** PEM of this server's authority, or whatever else is shared, as it is now. */
+  /** Returns this server's current PEM data. */
   readonly own: () => string;
-  /** Undefined: what is shared ends with the process. */
+  /** If undefined, the published entry expires after the process exits. */
   readonly dataDir: string | undefined;
   readonly log: Log;
-  /** All there are, this server's first; called when others come or go. */
+  /** Receives all entries, starting with this server's, whenever they change. */
   readonly changed: (all: readonly string[]) => void;
 }
 
@@ -48,7 +49,10 @@ const retryMs = 1000;
 const prefixOf = ({ root, shared = authorities }: TrustRequest): string =>
   `${root}/${shared.folder}/`;
 
-/** Publishes what this server has and resolves with all there are; goes on following them until the signal. */
+/**
+ * Publishes this server's entry and returns all entries. Watches for changes until the signal
+ * aborts.
+ */
 export async function shareTrust(request: TrustRequest): Promise<readonly string[]> {
   const { signal } = request;
   await publish(request, request.own(), withdrawReplaced);
@@ -58,7 +62,7 @@ export async function shareTrust(request: TrustRequest): Promise<readonly string
   return first.all;
 }
 
-/** For who is about to have another one than before: what was published stays. */
+/** Publishes the next entry before a rotation. Earlier entries stay published. */
 export const publishNext = (request: TrustRequest, next: string): Promise<void> =>
   publish(request, next, noteRotation);
 
@@ -82,7 +86,7 @@ async function read(request: TrustRequest): Promise<{ all: readonly string[]; re
   const { kvs, revision } = await store.range(query);
   const texts = kvs.map(({ value }) => new TextDecoder().decode(value));
   const own = request.own();
-  // Servers may have the same key, and one of them has taken it back: this one still signs with it.
+  // Publish again if another server that had the same key withdrew it while this one still uses it.
   if (!texts.includes(own) && texts.length < sharedMax) await publish(request, own);
   const others = texts.filter((pem) => pem !== own && shared.isGood(pem, clock.now()));
   return { all: [own, ...others], revision };
@@ -101,9 +105,9 @@ async function follow(request: TrustRequest, from: number): Promise<void> {
         changed(now.all);
       }
     } catch {
-      // No leader, or the place was compacted away.
+      // The store has no leader, or the revision was compacted.
     }
-    // The watch is over: what there is now is read afresh, in a while.
+    // The watch has ended, so relist after a delay.
     if (signal.aborted) return;
     await pause(clock, retryMs, signal);
     revision = await catchUp(request, revision);
@@ -121,7 +125,7 @@ async function catchUp(request: TrustRequest, revision: number): Promise<number>
   }
 }
 
-/** A leaf certificate, or one that has run out, is not to be believed. */
+/** Rejects leaf certificates and expired CAs. */
 function isAuthority(pem: string, nowMs: number): boolean {
   try {
     const { ca, validTo } = new X509Certificate(pem);

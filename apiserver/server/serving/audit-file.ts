@@ -1,4 +1,4 @@
-// Opens the audit log: a file that is appended to, or stdout, and the policy that says what comes into it.
+// Opens the audit log, on a file or stdout, and loads the audit policy.
 import { createWriteStream } from 'node:fs';
 import type { Config } from '../../flags/config.js';
 import { AuditLog } from '../../http/audit/audit-log.js';
@@ -9,10 +9,13 @@ import { readNamed, unusable } from '../flag-files.js';
 import { stayFor } from '../keep-process-alive.js';
 import { RotatedFile } from './rotating-log-file.js';
 
-/** For the writes that controllers have begun: without a majority they would not end. */
+/**
+ * How long shutdown waits to audit controllers' pending writes, which never finish without a
+ * quorum.
+ */
 const lastLinesMaxMs = 300;
 
-/** It is closed with the server. */
+/** The log is closed when the server stops. */
 export async function openAuditLog(config: Config, ground: Ground): Promise<AuditLog | undefined> {
   const log = await open(config, ground);
   if (log === undefined) return undefined;
@@ -27,7 +30,7 @@ async function open(
   { audit: { path, policyFile, rotation } }: Config,
   { clock, log: tell }: Pick<Ground, 'clock' | 'log'>,
 ): Promise<AuditLog | undefined> {
-  // A faulty one ends the start also where there is no log yet.
+  // An invalid policy fails startup even if no audit log is configured.
   const policy =
     policyFile === undefined
       ? auditPolicyOf(defaultPolicy)

@@ -1,4 +1,4 @@
-// The page of a running server. What serves it is loaded when somebody wants it.
+// Starts the web console for a running server. Its code is loaded on demand.
 import type { ConsoleServer } from '../../console/console-server.js';
 import type { MemberLink } from '../../console/member-link.js';
 import type { Recorded } from '../../console/recorder.js';
@@ -15,7 +15,7 @@ export interface ConsoleChoice {
 
 export type OpenedConsole = Pick<ConsoleServer, 'newLink' | 'close'>;
 
-/** A server as whoever looks into it sees it. */
+/** Returns the server state that the console and /debug/trace observe. */
 export const recordedOf = (
   { store }: Config,
   { clock, trace, node, obstacles }: Pick<Ground, 'clock' | 'trace' | 'node' | 'obstacles'>,

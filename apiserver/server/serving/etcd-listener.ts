@@ -1,6 +1,6 @@
-// etcd's own API beside the Kubernetes one (--listen-client-urls), for etcdctl and backups. It goes around the access
-// control of the Kubernetes API, so it is off unless asked for; with --auto-tls only who has an administrator's certificate of
-// the server's authorities gets in.
+// Serves the etcd API on --listen-client-urls, for etcdctl and backups. It bypasses Kubernetes
+// access control, so it is off by default. With --auto-tls, clients need an administrator's
+// certificate from one of the servers' CAs.
 import { UsageError, type Config } from '../../flags/config.js';
 import { isSecure } from '../../flags/parser/url-parsers.js';
 import { startEtcdApi, type ListenerTls as StoreListenerTls } from '../../../store/index.js';
@@ -10,7 +10,7 @@ import { readListenerTls, type ListenerTls } from '../certs/listener-tls.js';
 import { administratorsOnly } from '../certs/peer-verification.js';
 import type { Trust } from '../certs/ca-bundle.js';
 
-/** As the listener of the Kubernetes API. */
+/** The same shutdown grace period as the Kubernetes API listener has. */
 const graceMs = 300;
 
 export async function serveEtcdClients(
@@ -26,7 +26,7 @@ export async function serveEtcdClients(
   const isOwn = clients.tls.auto && clients.tls.certificate === undefined;
   if (isOwn && clients.tls.trusted !== undefined) {
     throw new UsageError(
-      "--auto-tls takes the server's own authority: leave --trusted-ca-file out",
+      "--auto-tls uses the server's own CA and cannot be combined with --trusted-ca-file",
     );
   }
   const open = (tls: ListenerTls | undefined): Promise<Opened> =>
@@ -55,8 +55,9 @@ interface Opened {
 }
 
 /**
- * The port is opened anew when authorities come or go, and when the server's own certificate is renewed. That ends the
- * connections of a withdrawn one, too: who is let in here could put it back.
+ * Reopens the listener when the CA bundle or the serving certificate changes. This also drops
+ * connections that were authenticated by a withdrawn CA, which could otherwise publish that CA
+ * again.
  */
 async function followTrust(
   open: (tls: ListenerTls) => Promise<Opened>,
@@ -92,7 +93,7 @@ const ownTls = (serving: Pki['serving'], authorities: readonly string[]): Listen
   rules: { refusal: administratorsOnly },
 });
 
-/** As the store's listeners take it. */
+/** Converts the material to the format of the store's listeners. */
 export const tlsMaterial = (tls: ListenerTls): StoreListenerTls => ({
   ...tls.rules,
   cert: Buffer.from(tls.certificate),

@@ -1,4 +1,5 @@
-// Priority and fairness over this cluster's objects: what a list would go through, and who watches what is changed.
+// Sets up API Priority and Fairness (APF), with the object and watcher counts that it uses to
+// estimate the cost of a request.
 import { defaultFlowControl } from '../../kinds/flowcontrol/bootstrap-config.js';
 import type { Config } from '../../flags/config.js';
 import { Fairness } from '../../http/flow-control/controller.js';
@@ -27,7 +28,7 @@ export function openFairness(
     },
   });
   fairness.follow({ catalog, caches, signal });
-  // Their seats are free for those who wait.
+  // Requests that wait for a webhook release their seats, so queued requests can be dispatched.
   admission.leaves = () => {
     fairness.dispatch(clock.monotonic());
   };

@@ -1,4 +1,4 @@
-// Puts http/ together: the pipeline, and behind it the resources and the other paths.
+// Assembles the HTTP handler: the filter chain, followed by resource and non-resource routes.
 import type { Authenticator } from '../../auth/authentication/authenticator.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import type { Config } from '../../flags/config.js';
@@ -54,11 +54,11 @@ export interface HandlerParts {
   readonly trace: Trace;
   readonly obstacles?: Obstacles | undefined;
   readonly lifetime: { readonly signal: AbortSignal };
-  /** Undefined: the store is not in this process. */
+  /** Undefined if the store is an external etcd. */
   readonly node: StoreNode | undefined;
-  /** What /inspect shows: the store as it is, encrypted values and all. */
+  /** The raw store that /inspect exposes. Values are not decrypted. */
   readonly store: KeyValueStore;
-  /** host:port, known once the listener listens. */
+  /** Returns `host:port`, which is known once the listener is bound. */
   readonly address: () => string;
 }
 
@@ -88,11 +88,13 @@ export function createHandler(parts: HandlerParts, past: Past): Handler {
   );
 }
 
-/** Health, version, metrics: of the server, which has no past. */
+/**
+ * Health, version and metrics describe the running server, so they ignore a historical revision.
+ */
 const isTimeless = ({ type, path }: RequestInfo): boolean =>
   type === 'path' && !/^\/(?:apis?|openapi|inspect)(?:\/|$)/.test(path);
 
-/** What is behind the pipeline. */
+/** Creates the routes that run after the filter chain. */
 export function createRoutes(parts: HandlerParts): Handler {
   const { config, deps, metrics } = parts;
   const resources = new ResourceRoutes(
@@ -121,7 +123,7 @@ function createPathRoutes(parts: HandlerParts): PathRoutes {
     discovery: (call) => {
       discovery ??= new Discovery(deps.catalog, address());
       const { acceptEncoding, ...request } = documentRequest(call);
-      // People get it indented, and not packed.
+      // Pretty-printed responses are not compressed.
       const asked = prefersPretty(call) ? request : { ...request, acceptEncoding };
       return forPeople(call, discovery.answer(call.info.path, asked));
     },
@@ -176,7 +178,7 @@ function forPeople(call: Call, reply: Reply | undefined): Reply | undefined {
   return { ...reply, body: indentBytes(reply.body) };
 }
 
-/** One count a stored kind, for the metrics page. */
+/** Counts the stored objects of each resource, for /metrics. */
 async function countObjects({ catalog, layout, store }: RestDeps): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
   const encoder = new TextEncoder();

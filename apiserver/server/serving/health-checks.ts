@@ -1,5 +1,5 @@
-// What /livez and /readyz look at. A store in this process is part of it; an etcd elsewhere that is away makes the server
-// not ready, but starting the server anew would not bring it back.
+// Defines the checks of /livez, /readyz and /healthz. The embedded store counts for liveness. An
+// external etcd counts only for readiness, because restarting the server would not bring it back.
 import assert from 'node:assert/strict';
 import type { Config } from '../../flags/config.js';
 import type { HealthCheck, HealthChecks } from '../../http/endpoints/healthz.js';
@@ -8,7 +8,7 @@ import type { Clock, KeyValueStore } from '../../../store/index.js';
 export class ServerState {
   isStopping = false;
   #tellReady: () => void = () => undefined;
-  /** Resolves when the start is over. */
+  /** Resolves when startup is complete. */
   readonly ready = new Promise<void>((resolve) => {
     this.#tellReady = resolve;
   });
@@ -18,7 +18,10 @@ export class ServerState {
   }
 }
 
-/** Who asks while the server starts is answered when it has: harnesses ask again only after a while. Probes wait for a second. */
+/**
+ * How long a check waits for startup to finish. Test harnesses poll slowly, so waiting saves them a
+ * retry. Probes time out after a second.
+ */
 const startPatienceMs = 500;
 
 export function healthChecks(
@@ -48,7 +51,7 @@ export function healthChecks(
     const livez = [ping, { name: 'etcd', check }];
     return { livez, healthz: [started], readyz: [{ name: 'etcd-readiness', check }, ...own] };
   }
-  // As kube-apiserver asks: for a key that need not exist, by a quorum.
+  // As in kube-apiserver, the check is a linearizable read of a key that need not exist.
   const key = new TextEncoder().encode(`${keyRoot}/health`);
   const within = (maxMs: number) => () => inTime(store.range({ key }), maxMs, clock);
   return {

@@ -1,10 +1,11 @@
-// Which resource a key of the store holds an object of: what a user may read is said of resources.
+// Maps a storage key to its resource, because authorization and encryption are defined per
+// resource.
 import type { Catalog } from '../../kinds/resource-registry.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { KeyLayout } from '../../storage/keys.js';
 import type { ResourceOfKey } from '../../console/viewer-permissions.js';
 
-/** Undefined for keys that are no objects, such as claimed addresses. */
+/** The mapper returns undefined for keys that hold no object, such as IP allocations. */
 export function resourcesOfKeys(catalog: Catalog, layout: KeyLayout): ResourceOfKey {
   let generation = -1;
   const byPath = new Map<string, Resource>();
@@ -13,7 +14,7 @@ export function resourcesOfKeys(catalog: Catalog, layout: KeyLayout): ResourceOf
     byPath.clear();
     for (const row of catalog.all()) {
       const path = layout.path(row);
-      // Two groups may serve the same objects: the older one counts.
+      // If two groups serve the same objects, the older one wins.
       if (!row.virtual && !byPath.has(path)) byPath.set(path, row);
     }
   };

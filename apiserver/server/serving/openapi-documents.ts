@@ -1,4 +1,4 @@
-// The OpenAPI documents, loaded a moment after the start, or when somebody asks for one.
+// Serves the OpenAPI documents. Their code is loaded shortly after startup or on the first request.
 import type { DocumentReply, DocumentRequest } from '../../http/response/cached-document.js';
 import type { OpenApiV2 } from '../../http/openapi/openapi-v2.js';
 import type { OpenApiV3 } from '../../http/openapi/openapi-v3.js';
@@ -11,7 +11,10 @@ interface Documents {
   readonly v3: OpenApiV3;
 }
 
-/** The modules alone; nothing is made of them yet. One after the other: jest's loader fails where two ask for the same module. */
+/**
+ * Imports the modules without building a document. The imports are sequential, because jest's
+ * loader fails on concurrent imports of one module.
+ */
 export async function loadDocuments() {
   const { OpenApiV2 } = await import('../../http/openapi/openapi-v2.js');
   const { OpenApiV3 } = await import('../../http/openapi/openapi-v3.js');

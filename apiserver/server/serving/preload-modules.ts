@@ -1,14 +1,14 @@
-// Modules that no client asks for at once: pages like /metrics and OpenAPI. They are loaded soon after the start, while
-// there are file descriptors: Node keeps an import that failed, and the page would answer 500 until a restart. For a server that
-// has the process to itself; a cluster in somebody's test loads them when they are asked for.
+// Preloads the lazy modules behind /metrics and OpenAPI while file descriptors are still available.
+// Node.js caches a failed import, so the endpoint would return 500 until a restart. Only a
+// standalone server preloads; a library cluster imports them on demand.
 import { pause, type Clock } from '../../../store/index.js';
 import { loadApp } from '../../http/endpoints/core-routes.js';
 import { loadDocuments } from './openapi-documents.js';
 
-/** The start and the first requests are over by then. */
+/** By this time, startup and the first requests have finished. */
 const delayMs = 2_000;
 
-/** Resolves when they are there, or with the signal. `parts`: one after the other, each in a turn of its own. */
+/** Runs the loaders sequentially. Resolves when all have finished or the signal aborts. */
 export async function loadLateModules(
   clock: Clock,
   signal: AbortSignal,
@@ -17,7 +17,7 @@ export async function loadLateModules(
   await pause(clock, delayMs, signal);
   for (const load of parts) {
     if (signal.aborted) return;
-    // Whoever asks for the page is told why it cannot be had.
+    // A request for the endpoint reports the error.
     await load().catch(() => undefined);
   }
 }

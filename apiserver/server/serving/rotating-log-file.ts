@@ -1,5 +1,5 @@
-// RotatedFile: a log that does not grow for ever. When it is full it gets its time in its name, `audit-2026-01-02T03-04-05.678.log`,
-// and a new one is begun; old ones go by number and age. Names and rules are those of kube-apiserver's audit log.
+// A log file that is rotated by size to names such as `audit-2026-01-02T03-04-05.678.log`. Backups
+// are pruned by count and age. Names and rules follow kube-apiserver's audit log.
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { open, readdir, rename, rm, type FileHandle } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
@@ -14,15 +14,18 @@ type Chunks = readonly { readonly chunk: Buffer }[];
 const dayMs = 24 * 3600 * 1000;
 
 export class RotatedFile extends Writable {
-  /** Hears of lines that could not be written: the disk is full, say. Those after them are tried again. */
+  /**
+   * Called with the number of lines that could not be written, for example on a full disk. Later
+   * lines are still attempted.
+   */
   tellLost: (lines: number) => void = () => undefined;
   readonly #path: string;
   readonly #rotation: AuditRotation;
   readonly #clock: Pick<Clock, 'now'>;
-  /** Undefined: none could be begun, which is tried with the next line. */
+  /** Undefined if no file is open. The next write opens one. */
   #file: FileHandle | undefined;
   #size: number;
-  /** Packing and removing old files, one after the other: nobody waits for it. */
+  /** Serializes the compression and pruning of backups in the background. */
   #tidying = Promise.resolve();
 
   private constructor(
@@ -39,7 +42,7 @@ export class RotatedFile extends Writable {
     this.#size = begun.size;
   }
 
-  /** Goes on with what is there. Rejects with the system's error. */
+  /** Appends to an existing file. Rejects with the system error. */
   static async open(
     path: string,
     rotation: AuditRotation,
@@ -70,7 +73,7 @@ export class RotatedFile extends Writable {
       }, done);
   }
 
-  /** A line is never cut; one that alone is too long has a file to itself. */
+  /** A line is never split. A line that exceeds the size limit gets its own file. */
   async #append(chunks: Chunks): Promise<void> {
     let waiting: Buffer[] = [];
     for (const { chunk } of chunks) {
@@ -96,13 +99,13 @@ export class RotatedFile extends Writable {
     this.#file = undefined;
     this.#size = 0;
     let atMs = this.#clock.now();
-    // Two in one millisecond, or a clock that was set back.
+    // The name can be taken after two rotations in one millisecond, or if the clock went back.
     while (existsSync(oldPath(this.#path, atMs)) || existsSync(`${oldPath(this.#path, atMs)}.gz`))
       atMs += 1;
     const old = oldPath(this.#path, atMs);
-    // Somebody else may have moved it.
+    // Another process may have moved the file.
     await rename(this.#path, old).catch(() => undefined);
-    // What cannot be tidied up now is looked at the next time.
+    // If cleanup fails, the next rotation prunes again.
     this.#tidying = this.#tidying.then(() => this.#tidy(old)).catch(() => undefined);
   }
 
@@ -143,13 +146,13 @@ function oldPath(path: string, atMs: number): string {
   return join(dirname(path), `${stem}-${time}${ending}`);
 }
 
-/** `audit` and `.log`. */
+/** Splits `audit.log` into `audit` and `.log`. */
 const partsOf = (path: string): [string, string] => {
   const ending = extname(path);
   return [basename(path, ending), ending];
 };
 
-/** By age, the oldest first. */
+/** Lists the backups, oldest first. */
 async function oldFiles(path: string): Promise<{ path: string; atMs: number }[]> {
   const [stem, ending] = partsOf(path);
   const folder = dirname(path);

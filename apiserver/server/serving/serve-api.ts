@@ -1,4 +1,4 @@
-// Opens the API to the world: from the moment this resolves, requests are answered.
+// Builds the HTTP handler and starts the HTTPS listener.
 import { Listener } from '../../http/transport/listener.js';
 import type { FailureLog } from '../../http/filters/error-to-status.js';
 import { RequestMetrics } from '../../http/filters/request-metrics.js';
@@ -18,11 +18,11 @@ import { healthChecks, ServerState } from './health-checks.js';
 export interface ServedApi {
   readonly listener: Listener;
   readonly url: string;
-  /** Where it is reached. */
+  /** The IP address at which clients reach the server. */
   readonly ip: string;
   readonly port: number;
   readonly metrics: RequestMetrics;
-  /** What health checks say. */
+  /** The state that health checks report. */
   readonly state: ServerState;
 }
 

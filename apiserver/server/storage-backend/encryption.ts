@@ -1,4 +1,4 @@
-// What lies encrypted in the store, by --encryption-provider-config. A server without it loads none of this.
+// Sets up encryption at rest from --encryption-provider-config. The code is loaded on demand.
 import type { SealedResource } from '../../encryption/value-transformer.js';
 import type { Config } from '../../flags/config.js';
 import type { Clock, KeyValueStore } from '../../../store/index.js';
@@ -6,7 +6,7 @@ import { followFiles } from '../file-watcher.js';
 import type { Log } from '../logger.js';
 import { readNamedText, unusable } from '../flag-files.js';
 
-/** The store as the API sees it. */
+/** Wraps a store so that values are encrypted on write and decrypted on read. */
 export type Encrypted = (
   store: KeyValueStore,
   resourceOf: (storeKey: string) => SealedResource | undefined,
@@ -18,7 +18,10 @@ interface Surroundings {
   readonly signal: AbortSignal;
 }
 
-/** Undefined: nothing is encrypted. Rejects with UsageError for a file that cannot be used. */
+/**
+ * Returns undefined if encryption is not configured.
+ * @throws UsageError if the file is unreadable or invalid.
+ */
 export async function openEncryption(
   { encryption: { path, isReloaded } }: Pick<Config, 'encryption'>,
   { clock, log, signal }: Surroundings,

@@ -1,5 +1,5 @@
-// Opens an etcd that others run as the API server's store (--etcd-servers). Several API servers may share it: the
-// controllers run on the one that holds a lease.
+// Connects to the external etcd in --etcd-servers. Several API servers may share it, and the
+// controllers run on the one that holds the leader lease.
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
@@ -15,7 +15,7 @@ import {
   type EtcdClientOptions,
 } from '../../../store/index.js';
 
-/** As long as kube-apiserver waits for its etcd at the start. */
+/** The time that kube-apiserver waits for etcd at startup. */
 const connectMaxMs = 60_000;
 const firstTryMs = 2_000;
 const resignMaxMs = 500;
@@ -53,7 +53,7 @@ export async function openEtcdStore(
   const close = store.close.bind(store);
   store.close = async () => {
     campaigning.abort();
-    // An etcd that does not answer is not waited for: the lease expires by itself.
+    // Do not wait long for an unresponsive etcd, because the lease expires on its own.
     await Promise.race([leadership.resign(), pause(clock, resignMaxMs)]);
     await close();
   };
@@ -62,7 +62,7 @@ export async function openEtcdStore(
     node: undefined,
     inMemory: undefined,
     leadership,
-    // An etcd that fails is waited for.
+    // An etcd outage is not fatal. The server waits for it to recover.
     failed: new Promise<never>(() => undefined),
     removed: new Promise<void>(() => undefined),
   };

@@ -1,6 +1,6 @@
-// LeaderPatience: a change of leader takes a second or two and is waited out. When there has been no leader for longer,
-// nobody knows when there will be one: whoever waits is told, at once and with the names of the members that cannot be
-// reached, and so is who comes. A write that was under way may still be done.
+// Lets requests wait through a leader election, which takes a second or two. If there is no leader
+// for longer, pending and new requests fail immediately with the names of the unreachable members.
+// A pending write may still be committed.
 import { NoMajority } from '../../storage/store-errors.js';
 import { StoreError, type Clock, type StoreNode } from '../../../store/index.js';
 import { listed } from '../raft-event-messages.js';
@@ -25,7 +25,10 @@ export class LeaderPatience {
     this.#look();
   }
 
-  /** As `call`, unless there is no leader for too long. Error then: 'no-leader', its cause a NoMajority. */
+  /**
+   * Runs `call`. If the timeout expires first, rejects with StoreError 'no-leader', caused by
+   * NoMajority.
+   */
   ask<T>(call: () => Promise<T>): Promise<T> {
     if (this.#isOver) return Promise.reject(this.#noLeader());
     return new Promise<T>((resolve, reject) => {
@@ -55,7 +58,9 @@ export class LeaderPatience {
   #noLeader(): StoreError {
     const { unreachable } = this.#cluster;
     const why =
-      unreachable.length === 0 ? 'its members elect none' : `cannot reach ${listed(unreachable)}`;
+      unreachable.length === 0
+        ? 'its members have not elected one'
+        : `cannot reach ${listed(unreachable)}`;
     return new StoreError('no-leader', {
       cause: new NoMajority(`the store has no leader: ${why}`),
     });

@@ -1,5 +1,5 @@
-// Opens the store that the configuration asks for: a member of its own cluster, in this process, or the client of an etcd
-// (external-etcd.ts). It comes first: a member holds the data dir's lock, so nobody else's files are touched.
+// Opens the embedded store or connects to an external etcd. This runs early in startup, because the
+// member's lock on the data directory protects another server's files.
 import type { Config } from '../../flags/config.js';
 import { memberOptions } from '../../flags/member-options.js';
 import { leadershipOf } from '../../controllers/framework/leader-election.js';
@@ -20,7 +20,7 @@ export async function openStore(
   const failed = new Promise<never>((_resolve, reject) => {
     fail = reject;
   });
-  // Whoever runs the server waits for it; until then a failure must not count as unhandled.
+  // The caller awaits `failed` later. Until then, a rejection must not count as unhandled.
   failed.catch(() => undefined);
   const dataDir = config.inMemory ? undefined : config.dataDir;
   const transport = await openTransport(config.store, dataDir, clock);
@@ -39,10 +39,10 @@ export async function openStore(
       log('scheduled snapshot failed', {}, error);
     },
   });
-  // What breaks it while it waits for its cluster says more than that it was stopped.
+  // A fatal error while waiting for a quorum is more informative than the resulting 'stopped'.
   const member = await Promise.race([opening, failed]);
   return {
-    // Alone it has no leader that changes.
+    // A single member has no leader changes.
     store: transport
       ? new PatientStore(member.store, new LeaderPatience(member, clock))
       : member.store,

@@ -1,4 +1,4 @@
-// How this member reaches the others: over gRPC at the peer URLs, with TLS where they say https.
+// Opens the gRPC transport between members, with TLS for https peer URLs.
 import { join } from 'node:path';
 import { UsageError } from '../../flags/config.js';
 import type { MemberConfig } from '../../flags/member-config.js';
@@ -7,7 +7,11 @@ import { openPeers, type Clock, type Transport } from '../../../store/index.js';
 import { tlsMaterial } from '../serving/etcd-listener.js';
 import { readKeyPair, readListenerTls } from '../certs/listener-tls.js';
 
-/** Undefined: nobody is to be reached. `dataDir` keeps the certificate that --peer-auto-tls makes. `rejected`: a TLS client was not let in. */
+/**
+ * Returns undefined if there are no peer URLs.
+ * @param dataDir Stores the certificate that --peer-auto-tls generates.
+ * @param rejected Called when a TLS client is rejected.
+ */
 export async function openTransport(
   { peers, electionMs }: Pick<MemberConfig, 'peers' | 'electionMs'>,
   dataDir: string | undefined,

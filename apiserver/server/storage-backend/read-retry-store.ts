@@ -1,7 +1,6 @@
-// PatientStore: a member of a cluster as its own API server uses it. When the leader changes, reads that were waiting for
-// the old one fail though nothing is wrong with them: they are asked again, as etcd's client does. Writes are not, since
-// one that failed may have happened; while a server starts, its steps, which may run twice, are. How long anybody waits for
-// a leader: no-leader-timeout.ts.
+// Retries reads that fail because the leader changed, as etcd's client does. Writes are not
+// retried, because a failed write may have been committed. Startup steps are idempotent, so they
+// are retried as a whole.
 import { StoreAround } from '../../storage/store-decorator.js';
 import type { LeaderPatience } from './no-leader-timeout.js';
 import {
@@ -28,7 +27,7 @@ export class PatientStore extends StoreAround {
   }
 
   override range(query: RangeQuery): Promise<RangeResult> {
-    // What this member has itself needs no leader.
+    // A serializable read is served locally and needs no leader.
     if (query.linearizable === false) return this.store.range(query);
     return this.#patience.ask(() => readAgain(() => this.store.range(query)));
   }
@@ -52,7 +51,10 @@ async function readAgain<T>(read: () => Promise<T>): Promise<T> {
   }
 }
 
-/** A step of the start, until the store's cluster lets it be done. Rejects when `signal` aborts, or with any other failure. */
+/**
+ * Retries a startup step on transient store errors. Rejects on any other error or when `signal`
+ * aborts.
+ */
 export async function untilStoreAnswers<T>(
   step: () => Promise<T>,
   clock: Clock,
@@ -71,7 +73,7 @@ export async function untilStoreAnswers<T>(
   }
 }
 
-/** The store's own failure, or what the API makes of it. */
+/** Accepts a StoreError, or an API error that wraps one. */
 export function isPassing(error: unknown): boolean {
   const found = error instanceof Error && error.cause !== undefined ? error.cause : error;
   return found instanceof StoreError && passing.includes(found.code);

@@ -1,4 +1,4 @@
-// The store of a cluster once it is open, wherever it keeps its data, and what it takes from around it.
+// Types shared by the embedded and external storage backends.
 import type { Leadership } from '../../controllers/framework/leader-election.js';
 import type { Log } from '../logger.js';
 import type {
@@ -13,19 +13,22 @@ import type {
 
 export interface OpenStore {
   readonly store: KeyValueStore;
-  /** Undefined: the store is not in this process. */
+  /** Undefined if the store is an external etcd. */
   readonly node: StoreNode | undefined;
-  /** Undefined: what it holds outlives the process, and is not to be swept away. */
+  /** Set only for an in-memory store, because persistent data must never be reset. */
   readonly inMemory: Member | undefined;
-  /** Of this server among those that share the store. */
+  /** This server's leadership among the servers that share the store. */
   readonly leadership: Leadership;
-  /** Rejects when the store has failed and the process must end. */
+  /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
   /** Resolves when this member was removed from its cluster. */
   readonly removed: Promise<void>;
 }
 
-/** What a start ends with whose member was removed while it was away: it would wait for a cluster that has no place for it. */
+/**
+ * Fails the startup of a member that was removed while it was down, which would otherwise wait
+ * forever.
+ */
 export class MemberRemoved extends Error {
   constructor() {
     super('this member was removed from its cluster');
@@ -36,11 +39,11 @@ export class MemberRemoved extends Error {
 export interface StoreSurroundings {
   readonly clock: Clock;
   readonly random: () => number;
-  /** Ends the wait for a quorum. */
+  /** Cancels the wait for a quorum. */
   readonly signal: AbortSignal | undefined;
   readonly log: Log;
   readonly trace: Tracer;
   readonly obstacles?: Obstacles | undefined;
-  /** What happens among the members of a cluster. */
+  /** Receives Raft and membership events. */
   readonly tellCluster: (event: ClusterEvent) => void;
 }

@@ -1,5 +1,5 @@
-// PinnedStore: a store as it was at one revision, and stays: reads are of then, watches tell what had happened by then and
-// wait, and nothing can be written.
+// A read-only view of a store at one revision. Watches replay events up to that revision and then
+// stay idle.
 import {
   StoreError,
   type GrantedLease,
@@ -65,12 +65,12 @@ export class PinnedStore implements KeyValueStore {
     return refused();
   }
 
-  /** The store itself lives on. */
+  /** Leaves the underlying store open. */
   close(): Promise<void> {
     return Promise.resolve();
   }
 
-  /** What had happened by then. */
+  /** Yields the events up to the fixed revision. */
   async *#until(query: WatchQuery, signal: AbortSignal): AsyncGenerator<WatchBatch> {
     const stop = new AbortController();
     const both = AbortSignal.any([signal, stop.signal]);

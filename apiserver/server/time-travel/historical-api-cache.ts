@@ -1,6 +1,6 @@
-// Past: the API at old revisions. Each is made when it is first asked for, out of the same parts as the API of now but over a
-// store that stands still; a few are kept while somebody uses them. Objects are read from the store each time: what a moment keeps
-// in memory is its definitions and the documents made of them.
+// An LRU cache of API handlers for past revisions. Each is built on first use over a
+// FixedRevisionStore. Objects are read from the store on each request; only CRDs and the discovery
+// and OpenAPI documents stay in memory.
 import { badRequest, gone, tooManyRequests, type ApiError } from '../../apimachinery/api-error.js';
 import { isMaster } from '../../apimachinery/user-info.js';
 import { guarded } from '../../storage/store-errors.js';
@@ -9,20 +9,23 @@ import { StoreError, type Clock, type KeyValueStore } from '../../../store/index
 import { PinnedStore } from './fixed-revision-store.js';
 
 const keptMax = 3;
-/** With those that had to make room while somebody was still being answered. */
+/** Includes evicted entries that still have requests in flight. */
 const inMemoryMax = 6;
-/** Being opened at a time. */
+/** The maximum number of entries that are being built concurrently. */
 const openingMax = 2;
 const keptUnusedMs = 5 * 60_000;
-/** Times as long as an opening took, none begins: with a hundred definitions one takes half a second, and anybody may ask for another. */
+/**
+ * After building an entry, wait this multiple of the build time before building another. A build
+ * takes half a second with 100 CRDs, and any client can request one.
+ */
 const restTimes = 4;
 
 export interface PastParts {
   readonly store: KeyValueStore;
   readonly clock: Clock;
-  /** Of the cluster. */
+  /** The lifetime of the server. */
   readonly lifetime: { readonly signal: AbortSignal };
-  /** The API over this store, until `signal` aborts. */
+  /** Builds an API handler over the store. It runs until `signal` aborts. */
   readonly open: (store: KeyValueStore, signal: AbortSignal) => Promise<Handler>;
 }
 
@@ -30,19 +33,19 @@ interface Moment {
   readonly revision: number;
   readonly handler: Promise<Handler>;
   readonly stop: AbortController;
-  /** Requests under way, watches among them. */
+  /** The number of requests in flight, including watches. */
   calls: number;
-  /** Of its end for want of use. */
+  /** Cancels the idle timeout. */
   cancelEnd: () => void;
 }
 
 export class Past {
   readonly #parts: PastParts;
-  /** By revision; the one that was used last stands last. */
+  /** Indexed by revision, with the most recently used entry last. */
   readonly #kept = new Map<number, Moment>();
   readonly #inMemory = new Set<Moment>();
   #opening = 0;
-  /** For all but administrators. */
+  /** The end of the cooldown, from which administrators are exempt. */
   #restsUntilMs = -Infinity;
 
   constructor(parts: PastParts) {
@@ -57,7 +60,7 @@ export class Past {
     return handler(call);
   }
 
-  /** Throws for a revision that is not there, in words that help. */
+  /** Throws an API error if the revision is compacted or in the future. */
   async #find(revision: number): Promise<void> {
     const { store } = this.#parts;
     try {
@@ -69,9 +72,11 @@ export class Past {
       const status = await guarded(store.status());
       throw code === 'compacted'
         ? gone(
-            `revision ${revision} is compacted away: the oldest there is is ${status.compactRevision}`,
+            `revision ${revision} has been compacted: the oldest available revision is ${status.compactRevision}`,
           )
-        : badRequest(`revision ${revision} is yet to come: the newest is ${status.revision}`);
+        : badRequest(
+            `revision ${revision} is in the future: the current revision is ${status.revision}`,
+          );
     }
   }
 
@@ -110,7 +115,7 @@ export class Past {
       const nowMs = clock.monotonic();
       this.#restsUntilMs = nowMs + restTimes * (nowMs - beganMs);
     });
-    // Whoever asked is told; the next one tries again.
+    // The waiting request receives the error, and the next request tries again.
     handler.catch(() => {
       this.#forget(revision);
     });
@@ -119,7 +124,7 @@ export class Past {
     return moment;
   }
 
-  /** The one that was used least lately goes, if there is one that nobody uses now. */
+  /** Evicts the least recently used entry, preferring one that is idle. */
   #makeRoom(): void {
     if (this.#kept.size >= keptMax) {
       const moments = [...this.#kept.values()];
@@ -130,7 +135,7 @@ export class Past {
     if (this.#inMemory.size >= inMemoryMax) throw tooMany();
   }
 
-  /** Its watches end. */
+  /** Evicts an entry and ends its watches. */
   #forget(revision: number): void {
     const moment = this.#kept.get(revision);
     if (moment === undefined) return;
@@ -142,4 +147,4 @@ export class Past {
 }
 
 const tooMany = (): ApiError =>
-  tooManyRequests('too many moments of the past are being opened, please try again later', 1);
+  tooManyRequests('too many historical revisions are being opened, please try again later', 1);

@@ -1,4 +1,4 @@
-// The API over a store that stands still, as it was served then: with the custom resources of then.
+// Builds the API over a store at a fixed revision, with the CRDs that existed at that revision.
 import { setMaxListeners } from 'node:events';
 import { serveDefinitions } from '../../controllers/crd/crd-serving.js';
 import type { Config } from '../../flags/config.js';
@@ -14,9 +14,9 @@ export async function openPastApi(
   store: KeyValueStore,
   signal: AbortSignal,
 ): Promise<RestDeps> {
-  // Every kind that is followed listens to it.
+  // Every watched resource adds a listener.
   setMaxListeners(0, signal);
-  // What is to be said of the configuration was said at the start.
+  // Configuration warnings were already logged at startup.
   const deps = createApi(config, { ...ground, store, log: () => undefined }, access);
   await deps.caches.start(signal);
   await serveDefinitions(deps, signal);
