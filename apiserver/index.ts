@@ -140,7 +140,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
       ...(random && { random }),
       log: lines,
       tellWarning: once((warning) => {
-        lines('callers were warned', { warning });
+        lines('API warning returned to client', { warning });
       }),
       tellCluster: (event) => {
         const time = new Date(clock.now()).toISOString();

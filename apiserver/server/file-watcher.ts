@@ -44,9 +44,9 @@ export async function followFiles<T>(
     last = contents;
     try {
       changed(await read(contents));
-      log('changed file is in use', fields);
+      log('file reloaded', fields);
     } catch (error) {
-      log('changed file cannot be used', fields, error);
+      log('failed to reload file', fields, error);
       if (error instanceof NotUsableYet) last = undefined;
     }
   }

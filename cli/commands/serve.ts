@@ -26,7 +26,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   endOnSurprise(
     (error, origin) => end('unexpected failure', { origin }, error),
     (warning) => {
-      logLine('warning of the runtime', {}, warning);
+      logLine('Node.js runtime warning', {}, warning);
     },
   );
   const { tracingConfigFile } = config;
@@ -51,7 +51,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
   watchTurns(systemClock, ({ heldMs, cpuMs }) => {
     const requests = server.requestsSince(systemClock.monotonic() - heldMs);
     const figures = { heldMs: heldMs.toFixed(), cpuMs: cpuMs.toFixed() };
-    logLine('everybody had to wait', { ...figures, requests: requests.join(', ') });
+    logLine('event loop blocked', { ...figures, requests: requests.join(', ') });
   });
   void loadLateModules(systemClock, stopping.signal);
   const opened = config.console && (await server.openConsole(config.console));
@@ -77,7 +77,7 @@ export async function run(config: Config & ProcessConfig): Promise<number> {
 async function sendSpans({ recorded }: RunningServer, config: TracingConfig): Promise<SpanExport> {
   const { exportSpans } = await import('../../apiserver/tracing/exporter.js');
   const tellFailure = (error: unknown): void => {
-    logLine('spans were not taken', { endpoint: config.endpoint }, error);
+    logLine('failed to export trace spans', { endpoint: config.endpoint }, error);
   };
   return exportSpans({ recorded, config, random: Math.random, tellFailure });
 }

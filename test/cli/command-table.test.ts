@@ -160,7 +160,7 @@ describe('serve', () => {
       ],
       [
         [data, '--authorization-mode=Webhook'],
-        '--authorization-webhook-config-file need each other',
+        '--authorization-webhook-config-file must be specified together',
       ],
       [[data, '--in-memory', '--controllers=nonsense'], 'unknown controller "nonsense"'],
       [[data, '--in-memory', '--token-auth-file=/nonexistent'], '--token-auth-file'],

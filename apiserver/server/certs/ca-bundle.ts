@@ -64,7 +64,7 @@ export async function openTrust(
   const tell = (): void => {
     for (const listener of listeners) listener();
     apply().catch((error: unknown) => {
-      log('kubeconfig not written', {}, error);
+      log('failed to write kubeconfig', {}, error);
     });
   };
   if (!config.inMemory) {

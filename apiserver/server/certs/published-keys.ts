@@ -25,7 +25,7 @@ export async function withdrawReplaced(published: Published): Promise<void> {
   for (const key of earlier.filter((each) => each !== own)) {
     const success = [{ type: 'delete', key: encodeKey(key) }] as const;
     await store.txn({ compare: [], success, failure: [] });
-    log('replaced key is withdrawn', { key });
+    log('replaced key withdrawn from the store', { key });
   }
   await note(published, [own]);
 }

@@ -129,11 +129,11 @@ async function renewOwn({ pki, trust, clock, lifetime, log }: Renewed): Promise<
     await pause(clock, dayMs, lifetime.signal);
     if (lifetime.signal.aborted) return;
     if (!isFresh({ certificate: pki.authority }, systemTimeMs()))
-      log('certificate authority ends soon', { at: new X509Certificate(pki.authority).validTo });
+      log('CA certificate expires soon', { at: new X509Certificate(pki.authority).validTo });
     try {
       if (await pki.renew(systemTimeMs())) trust.renewed();
     } catch (error) {
-      log('certificates were not renewed', {}, error);
+      log('failed to renew certificates', {}, error);
     }
   }
 }

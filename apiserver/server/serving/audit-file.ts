@@ -36,7 +36,7 @@ async function open(
       ? auditPolicyOf(defaultPolicy)
       : await readNamed('audit-policy-file', policyFile, (source) =>
           parseAuditPolicy(source, (mistakes) => {
-            tell('audit policy has mistakes', { file: policyFile, mistakes: mistakes.join(', ') });
+            tell('audit policy has errors', { file: policyFile, mistakes: mistakes.join(', ') });
           }),
         );
   if (path === undefined) return undefined;

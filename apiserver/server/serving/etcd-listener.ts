@@ -39,7 +39,7 @@ export async function serveEtcdClients(
       clock,
       random,
       report: (error) => {
-        log('request of an etcd client failed', {}, error);
+        log('etcd client request failed', {}, error);
       },
     });
   if (isOwn && urls.some(isSecure)) return followTrust(open, ground, pki, trust);
@@ -74,7 +74,7 @@ async function followTrust(
       .then((server) => server?.close(graceMs))
       .then(() => open(ownTls(serving, authorities)))
       .catch((error: unknown) => {
-        log('etcd port was not opened again', {}, error);
+        log('failed to reopen etcd listener', {}, error);
         return undefined;
       });
   });

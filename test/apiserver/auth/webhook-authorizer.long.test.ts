@@ -224,12 +224,12 @@ it('reloads a changed configuration file and ignores an invalid one', async () =
   const cluster = await start({ authorizationConfig: path, log, clock });
   const list = () => cluster.client('anna').list(maps);
   await expect(list()).rejects.toMatchObject({ code: 403 });
-  const wasRead = once(told, 'changed file is in use');
+  const wasRead = once(told, 'file reloaded');
   writeFileSync(path, textOf([], { type: 'AlwaysAllow', name: 'all' }));
   clock.pass(lookEveryMs);
   await wasRead;
   expect((await list()).items).toBeDefined();
-  const isWrong = once(told, 'changed file cannot be used');
+  const isWrong = once(told, 'failed to reload file');
   writeFileSync(path, textOf([], { type: 'AlwaysDeny' }));
   clock.pass(lookEveryMs);
   await isWrong;

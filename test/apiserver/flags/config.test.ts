@@ -75,9 +75,12 @@ describe('the flags', () => {
     ],
     [
       ['--in-memory', '--listen-peer-urls=http://127.0.0.1:2380'],
-      'a member of a cluster keeps its log: --in-memory cannot be one',
+      '--in-memory cannot be used with --listen-peer-urls: a cluster member must persist its Raft log',
     ],
-    [['--tls-cert-file=a.crt'], '--tls-cert-file and --tls-private-key-file need each other'],
+    [
+      ['--tls-cert-file=a.crt'],
+      '--tls-cert-file and --tls-private-key-file must be specified together',
+    ],
     [['--in-memory=perhaps'], 'invalid value "perhaps" for --in-memory: expected true or false'],
     [
       ['--authorization-mode=RBAC,ABAC'],
@@ -85,7 +88,7 @@ describe('the flags', () => {
     ],
     [
       ['--enable-admission-plugins=NodeRestriction,Nonsense'],
-      'invalid value "NodeRestriction,Nonsense" for --enable-admission-plugins: there is no plugin "Nonsense"',
+      'invalid value "NodeRestriction,Nonsense" for --enable-admission-plugins: unknown admission plugin "Nonsense"',
     ],
     [
       ['--enable-admission-plugins=Priority', '--disable-admission-plugins=Priority'],
@@ -187,7 +190,7 @@ describe('the flags', () => {
     ['--feature-gates=WatchList=true,kube:HPAScaleToZero=false,KubeletPSI=true', 'no mistake'],
     ['--feature-gates=GracefulNodeShutdown=false,ContextualLogging=true', 'no mistake'],
     ['--feature-gates=HPAScaleToZero=true', 'HPAScaleToZero is not implemented'],
-    ['--feature-gates=WatchList=false', 'WatchList cannot be switched off'],
+    ['--feature-gates=WatchList=false', 'WatchList cannot be disabled'],
     ['--feature-gates=AllBeta=false', 'AllBeta is not implemented'],
     ['--feature-gates=AggregatedDiscoveryEndpoint=false', 'unrecognized feature gate'],
     ['--feature-gates=WatchList', 'missing bool value for WatchList'],
@@ -197,7 +200,7 @@ describe('the flags', () => {
     ],
     ['--runtime-config=api/all=true', 'api/all is not served'],
     ['--runtime-config=resource.k8s.io/v1beta1=true', 'resource.k8s.io/v1beta1 is not served'],
-    ['--runtime-config=apps/v1/deployments=false', 'apps/v1/deployments cannot be switched off'],
+    ['--runtime-config=apps/v1/deployments=false', 'apps/v1/deployments cannot be disabled'],
   ])('that switch say what is so, and no more: %s', (flag, expected) => {
     expect(mistake([flag])).toContain(expected);
   });

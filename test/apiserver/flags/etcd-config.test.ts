@@ -42,7 +42,7 @@ it.each([
   ['--etcd-servers=127.0.0.1:2379', 'expected URLs such as http://127.0.0.1:2379'],
   ['--etcd-servers=', 'expected URLs'],
   ['--etcd-prefix=/', 'must not be empty'],
-  ['--etcd-certfile=x', 'need each other'],
+  ['--etcd-certfile=x', 'must be specified together'],
 ])('refuses %s', (flag, message) => {
   const parse = () => parseFlags([flag]);
   expect(parse).toThrow(UsageError);
@@ -51,5 +51,5 @@ it.each([
 
 it('refuses an etcd beside a store that would listen', () => {
   const flags = ['--etcd-servers=http://127.0.0.1:1', '--listen-client-urls=http://127.0.0.1:0'];
-  expect(() => parseFlags(flags)).toThrow('there is no store here that could listen');
+  expect(() => parseFlags(flags)).toThrow('--etcd-servers cannot be used with');
 });

@@ -129,10 +129,10 @@ describe('the key of a server', () => {
     };
     interruption.begin();
     await writeFile(path, newKey());
-    await untilTold('changed file cannot be used');
+    await untilTold('failed to reload file');
     expect(accountTokens.keys.signing.id).toBe(first);
     interruption.end();
-    await untilTold('changed file is in use');
+    await untilTold('file reloaded');
     expect(accountTokens.keys.signing.id).not.toBe(first);
     await desk.close();
   });

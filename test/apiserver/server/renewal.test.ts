@@ -174,7 +174,7 @@ describe('files that flags name', () => {
       told.length = 0;
       await put('users.crt', old.certificate + more);
       await until(async () => (await codeOf()) !== 200 || told.length > 0);
-      expect([await codeOf(), ...told]).toEqual([200, 'changed file cannot be used']);
+      expect([await codeOf(), ...told]).toEqual([200, 'failed to reload file']);
     }
     await other.stop();
   });

@@ -113,6 +113,8 @@ describe('rules for certificates', () => {
       TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305,TLS_RSA_WITH_AES_128_CBC_SHA`;
     for (const name of cipherSuites(others)) expect(getCiphers()).toContain(name.toLowerCase());
     expect(() => cipherSuites('TLS_X')).toThrow('unexpected TLS cipher suite "TLS_X"');
-    expect(() => cipherSuites('TLS_RSA_WITH_RC4_128_SHA')).toThrow('OpenSSL has it no more');
+    expect(() => cipherSuites('TLS_RSA_WITH_RC4_128_SHA')).toThrow(
+      'no longer supported by OpenSSL',
+    );
   });
 });

@@ -30,7 +30,7 @@ describe('help', () => {
   it('tells letters beside their names, and what is refused apart from what is ignored', async () => {
     expect((await runCommand(['help', 'get'])).stdout).toContain('  -n, --namespace NAME ');
     const { stdout } = await runCommand(['help', 'etcd']);
-    expect(stdout).toMatch(/\nNot built, and refused:\n {2}--discovery, /);
+    expect(stdout).toMatch(/\nNot implemented \(rejected if set\):\n {2}--discovery, /);
   });
 
   it('names the forms of output that a command has, and no others', async () => {
