@@ -1,12 +1,13 @@
-// Obstacles: what somebody who looks into a cluster puts in a member's way, to see what happens: a write that waits, a slow disk, a
-// cut cable. Whoever runs a member may give it one; without one nothing is asked. While something waits here the deadlines of all
-// requests stand still (`patience`), so that what is shown in minutes is no timeout. Leases and heartbeats go on.
+// Fault injection for a member: breakpoints that hold a write, a slow disk and a network partition.
+// It is optional. While a write is held, `requestClock` stops, so that requests do not time out
+// during a demonstration. Leases and heartbeats continue.
 import type { Clock } from '../runtime/clock.js';
 import { StoreError } from './errors.js';
 
 /**
- * The step before which a write waits. `disk`: in the queue before the log, with all that comes behind it. `followers`: there, too,
- * until `parksReplies` is set where the leader is; then let go, it waits for a majority.
+ * The stages before which a write can be held. `disk` holds it in the queue before the WAL, along
+ * with all later writes. `followers` also holds it there until `parksReplies` is set on the leader.
+ * After its release, it waits for a quorum.
  */
 export const gates = ['admission', 'transaction', 'disk', 'followers'] as const;
 export type Gate = (typeof gates)[number];
@@ -18,14 +19,14 @@ export interface HeldWrite {
 
 export interface ObstacleListener {
   held?(write: HeldWrite): void;
-  /** Let go: by somebody, by its client, or because its time was over. */
+  /** Called when a write is released explicitly, by a client disconnect or by the hold timeout. */
   released?(write: HeldWrite): void;
-  /** What waits in the member may go on, or must not. */
+  /** Called when the injected faults change, so that the member can re-check its pending work. */
   changed?(): void;
 }
 
 interface Chosen {
-  /** Still before it. */
+  /** The breakpoints that the write has not reached yet. */
   readonly gates: Set<Gate>;
   waits?: {
     readonly gate: Gate;
@@ -34,15 +35,17 @@ interface Chosen {
   };
 }
 
-/** Nobody holds a write for longer: who looked may have gone home. */
+/** Holds expire after this time, in case the user has left. */
 export const holdMsMax = 5 * 60_000;
 
 export class Obstacles {
-  /** As the others' clock, but for the time in which something was held. */
+  /**
+   * A clock for request deadlines. Its monotonic time excludes periods in which a write was held.
+   */
   readonly patience: Clock;
   readonly #clock: Clock;
   readonly #listeners = new Set<ObstacleListener>();
-  /** Gates that are shut for the next write that one of these picks. */
+  /** Armed breakpoints, each with a User-Agent predicate that selects the next write to hold. */
   readonly #armed = new Map<Gate, (agent: string) => boolean>();
   readonly #chosen = new Map<string, Chosen>();
   #isCutOff = false;
@@ -50,10 +53,10 @@ export class Obstacles {
   #cancelParking = (): void => undefined;
   #isPatient = false;
   #cancelPatience = (): void => undefined;
-  /** Of past holds, and since when one lasts. */
+  /** The total duration of past holds. `#heldSinceMs` is the start of the current hold. */
   #heldMs = 0;
   #heldSinceMs: number | undefined;
-  /** Each sync of the log takes so much longer. */
+  /** The delay added to each WAL sync. */
   syncDelayMs = 0;
 
   constructor(clock: Clock) {
@@ -61,7 +64,7 @@ export class Obstacles {
     this.patience = {
       now: () => clock.now(),
       monotonic: () => (this.#heldSinceMs ?? clock.monotonic()) - this.#heldMs,
-      // Whoever looks for what is due need not look all the time while nothing can be.
+      // No deadline can expire during a hold, so timers that poll for deadlines are slowed down.
       after: (delayMs, task) =>
         clock.after(this.#heldSinceMs === undefined ? delayMs : Math.max(delayMs, 100), task),
     };
@@ -72,7 +75,7 @@ export class Obstacles {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Nothing reaches this member from the others, nor them from it. */
+  /** True if this member is partitioned from its peers in both directions. */
   get isCutOff(): boolean {
     return this.#isCutOff;
   }
@@ -82,7 +85,7 @@ export class Obstacles {
     this.#changed();
   }
 
-  /** This leader does not hear what the others have saved. */
+  /** True if this leader holds back its followers' append acknowledgments. */
   get parksReplies(): boolean {
     return this.#parksReplies;
   }
@@ -96,7 +99,10 @@ export class Obstacles {
     this.#changed();
   }
 
-  /** Something is held elsewhere in the cluster, and requests here may wait for it: no longer than it can be held. */
+  /**
+   * True if a write is held on another member, which pauses request deadlines here for at most
+   * `maxHoldMs`.
+   */
   get isPatient(): boolean {
     return this.#isPatient;
   }
@@ -110,12 +116,12 @@ export class Obstacles {
     this.#changed();
   }
 
-  /** Whoever is to end it may be gone. Returns how to forget that. */
+  /** Schedules the fault's expiry, in case it is never cleared. Returns a cancel function. */
   #endsLater(isOn: boolean, end: () => void): () => void {
     return isOn ? this.#clock.after(holdMsMax, end) : (): void => undefined;
   }
 
-  /** Shuts a gate for the next write whose client's User-Agent `picks` likes. */
+  /** Sets a breakpoint for the next write whose User-Agent satisfies `matches`. */
   arm(gate: Gate, picks: (agent: string) => boolean): void {
     this.#armed.set(gate, picks);
   }
@@ -128,7 +134,7 @@ export class Obstacles {
     return [...this.#armed.keys()];
   }
 
-  /** A write comes in. True: it is the one that somebody waits for. */
+  /** Registers an incoming write. Returns true if it matches an armed breakpoint. */
   meet(id: string, agent: string): boolean {
     if (this.#armed.size === 0) return false;
     const shut = [...this.#armed].filter(([, picks]) => picks(agent)).map(([gate]) => gate);
@@ -138,7 +144,10 @@ export class Obstacles {
     return true;
   }
 
-  /** Undefined: go on. Rejects when its client left meanwhile: nothing has been written then. */
+  /**
+   * Returns undefined if the write may continue, or else a promise for its release. The promise
+   * rejects if the client disconnects, in which case nothing has been written.
+   */
   at(gate: 'admission' | 'transaction', id: string | undefined): Promise<void> | undefined {
     if (this.#chosen.size === 0 || id === undefined) return undefined;
     const chosen = this.#chosen.get(id);
@@ -151,7 +160,10 @@ export class Obstacles {
     });
   }
 
-  /** Whether this write's command must stay in the queue before the log. `go` is called when it need not any more. */
+  /**
+   * Reports whether the write's command must stay in the queue before the WAL. Listeners are
+   * notified when it is released.
+   */
   staysQueued(id: string | undefined): boolean {
     if (this.#chosen.size === 0 || id === undefined) return false;
     const chosen = this.#chosen.get(id);
@@ -163,12 +175,12 @@ export class Obstacles {
     return true;
   }
 
-  /** Lets a write go on to the next gate that is shut for it. */
+  /** Lets a held write continue to its next breakpoint. */
   release(id: string): void {
     this.#chosen.get(id)?.waits?.go();
   }
 
-  /** Its client is gone, or has its answer: nothing holds it any more. */
+  /** Drops a write's breakpoints once its client has disconnected or received the response. */
   forget(id: string): void {
     const chosen = this.#chosen.get(id);
     if (chosen === undefined) return;

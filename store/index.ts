@@ -1,4 +1,4 @@
-// The only door into the store for the rest of the program.
+// The store's entry point for the rest of frontdesk.
 export { askWhenSilent } from '../runtime/net/tcp-keepalive.js';
 export * from '../runtime/clock.js';
 export * from './errors.js';

@@ -1,40 +1,55 @@
-// KeyValueStore: etcd v3's data model and nothing else. It is the boundary between the API server and
-// whatever keeps the data: the embedded Member, a client of a real etcd, or the ModelStore of the tests.
-// Rules are etcd's (v3.6); the contract suite in test/contracts states them one by one.
+// The etcd v3 data model. KeyValueStore is the boundary between the API server and its storage,
+// which is an embedded member, an external etcd or the tests' ModelStore. It follows the semantics
+// of etcd 3.6, which the suite in test/contracts specifies.
 
-/** Store revision: starts at 1 for an empty store, +1 for each transaction that writes. Always a safe integer. */
+/**
+ * An MVCC revision. An empty store is at revision 1, and each transaction that writes adds 1. It is
+ * always a safe integer.
+ */
 export type Revision = number;
 
-/** The `end` that means "every key from `key` on" (etcd's `\0`). With `key` = `\0` too: all keys. */
+/**
+ * The `end` that selects every key from `key` on (etcd's `\0`). If `key` is also `\0`, the range
+ * covers all keys.
+ */
 export const unbounded: Uint8Array = Uint8Array.of(0);
 
+/** A key with its value and MVCC metadata. */
 export interface KeyValue {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly createRevision: Revision;
   readonly modRevision: Revision;
-  /** 1 for a key's first put after creation or deletion, +1 for each further put. */
+  /** 1 when the key is created or recreated, and incremented by each later put. */
   readonly version: number;
-  /** 0n = no lease. */
+  /** The ID of the attached lease, or 0n if there is none. */
   readonly lease: bigint;
 }
 
+/** The field to sort by. `create` and `mod` are the create and mod revisions. */
 export type SortTarget = 'key' | 'version' | 'create' | 'mod' | 'value';
 
-/** Keys k with key <= k < end (bytewise); without `end`, just `key`. `end` <= `key` gives an empty result. */
+/**
+ * The keys in `[key, end)` in byte order, or only `key` if `end` is absent. The range is empty if
+ * `end` is not greater than `key`, except that an `end` of `\0` means no upper bound.
+ */
 export interface KeyRange {
   readonly key: Uint8Array;
   readonly end?: Uint8Array;
 }
 
+/** A read of a key or a key range, as in etcd's RangeRequest. */
 export interface RangeQuery extends KeyRange {
-  /** Read as of this revision; absent or <= 0: now. Errors: 'compacted', 'future-revision'. */
+  /** The revision to read at. Absent, zero or negative means the latest revision. */
   readonly revision?: Revision;
-  /** At most this many key-values; absent or <= 0: no limit. */
+  /** The maximum number of key-values. Absent, zero or negative means no limit. */
   readonly limit?: number;
   readonly keysOnly?: boolean;
   readonly countOnly?: boolean;
-  /** 'none': etcd's SortOrder NONE with a target: sorts ascending, but only what `limit` (by key) left. */
+  /**
+   * The sort order. As in etcd, `none` with a target applies `limit` in key order first and then
+   * sorts the result in ascending order.
+   */
   readonly sort?: {
     readonly target: SortTarget;
     readonly order: 'none' | 'ascend' | 'descend';
@@ -43,41 +58,54 @@ export interface RangeQuery extends KeyRange {
   readonly maxModRevision?: Revision;
   readonly minCreateRevision?: Revision;
   readonly maxCreateRevision?: Revision;
-  /** Default true: the answer reflects every write acknowledged before the call. False: local state. */
+  /**
+   * If true (the default), the result reflects every write acknowledged before the call. If false,
+   * the read is serializable: it uses the local member's state, which may be stale.
+   */
   readonly linearizable?: boolean;
 }
 
 export interface RangeResult {
-  /** The store's current revision, also when an old one was read. */
+  /** The store's current revision, even if an earlier revision was read. */
   readonly revision: Revision;
   readonly kvs: readonly KeyValue[];
-  /** `limit` cut something off. */
+  /** True if `limit` excluded some keys. */
   readonly more: boolean;
-  /** Keys in the range at that revision, before limit and revision filters. */
+  /** The number of keys in the range, before `limit` and the revision filters are applied. */
   readonly count: number;
 }
 
 export type CompareResult = 'equal' | 'not-equal' | 'greater' | 'less';
 
-/** Holds for every key of the range. A missing key counts as version/create/mod/lease 0; a value compare on it fails. */
+/**
+ * A transaction condition, which must hold for every key in the range. For a missing key, the
+ * version, revisions and lease are 0, and a value comparison fails.
+ */
 export type Compare = KeyRange & { readonly result: CompareResult } & (
     | { readonly target: 'version' | 'create' | 'mod'; readonly number: number }
     | { readonly target: 'lease'; readonly lease: bigint }
     | { readonly target: 'value'; readonly value: Uint8Array }
   );
 
+/** Creates or updates a key. */
 export interface PutOp {
   readonly type: 'put';
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly lease?: bigint;
   readonly prevKv?: boolean;
-  /** Keep the key's current value (its `value` must be empty). Error: 'key-not-found'. */
+  /**
+   * Keeps the current value. `value` must be empty. Fails with `key-not-found` for a missing key.
+   */
   readonly ignoreValue?: boolean;
-  /** Keep the key's current lease (its `lease` must be absent or 0n). Error: 'key-not-found'. */
+  /**
+   * Keeps the current lease. `lease` must be absent or 0n. Fails with `key-not-found` for a missing
+   * key.
+   */
   readonly ignoreLease?: boolean;
 }
 
+/** Deletes a key or a key range. */
 export interface DeleteOp extends KeyRange {
   readonly type: 'delete';
   readonly prevKv?: boolean;
@@ -85,24 +113,45 @@ export interface DeleteOp extends KeyRange {
 
 export type RangeOp = { readonly type: 'range' } & RangeQuery;
 
+/** A nested transaction. */
 export interface TxnOp {
   readonly type: 'txn';
+  /**
+   * Runs a transaction atomically. All puts and deletes go through this method.
+   * @throws StoreError such as `lease-not-found`, `duplicate-key`, `too-many-ops` or `no-space`.
+   * @example
+   *   // Creates the key only if it does not exist.
+   *   const { succeeded } = await kv.txn({
+   *     compare: [{ key, target: 'create', result: 'equal', number: 0 }],
+   *     success: [{ type: 'put', key, value }],
+   *     failure: [],
+   *   });
+   */
   readonly txn: Txn;
 }
 
 export type Op = RangeOp | PutOp | DeleteOp | TxnOp;
 
-/** Compares see the state before the txn; the ops of the branch that ran share one revision. */
+/**
+ * An atomic transaction. It runs `success` if all comparisons hold, and `failure` otherwise.
+ * Comparisons see the state before the transaction, and all writes share one revision.
+ */
 export interface Txn {
   readonly compare: readonly Compare[];
   readonly success: readonly Op[];
   readonly failure: readonly Op[];
-  /** Whose request it is done for: the trace tells of it by that. No part of what is stored. */
+  /**
+   * The ID of the API request that issued this transaction. It is used for tracing and is not
+   * stored.
+   */
   readonly [doneFor]?: string | undefined;
 }
 
-/** A symbol, so that nobody writes it down. */
-export const doneFor: unique symbol = Symbol('done for');
+/**
+ * Attaches the request ID to a Txn for tracing. It is a symbol so that it is not serialized into
+ * the Raft log.
+ */
+export const doneFor: unique symbol = Symbol('request ID');
 
 export type OpResult =
   | ({ readonly type: 'range' } & RangeResult)
@@ -111,33 +160,43 @@ export type OpResult =
   | ({ readonly type: 'txn' } & TxnResult);
 
 export interface TxnResult {
-  /** The revision the writes got, or the current one when nothing was written. */
+  /** The revision of the writes, or the current revision if nothing was written. */
   readonly revision: Revision;
   readonly succeeded: boolean;
   readonly responses: readonly OpResult[];
-  /** Its writes were made, but its ranges read too much: key-values are missing in the responses. */
+  /**
+   * Set if the transaction's reads exceeded the size limit. The writes were applied, but key-values
+   * are missing from `responses`.
+   */
   readonly tooLong?: { readonly bytes: number; readonly bytesMax: number };
 }
 
+/** A watch on a key or a key range, as in etcd's WatchCreateRequest. */
 export interface WatchQuery extends KeyRange {
-  /** First revision wanted; absent or 0: only what comes after the call. Error: 'compacted' (with compactRevision). */
+  /** The first revision to deliver. Absent or 0 delivers only changes made after the call. */
   readonly startRevision?: Revision;
   readonly prevKv?: boolean;
   readonly noPut?: boolean;
   readonly noDelete?: boolean;
-  /** True: also yield an empty batch when revisions without a matching event have passed (at least once the hub is idle). */
+  /**
+   * If true, the watch also yields empty batches to report revisions without a matching event, at
+   * the latest when the store becomes idle.
+   */
   readonly progress?: boolean;
 }
 
 export interface WatchEvent {
   readonly type: 'put' | 'delete';
-  /** For a delete: key and modRevision only (empty value, zero rest). */
+  /** For a delete, only `key` and `modRevision` are set. The other fields are empty or zero. */
   readonly kv: KeyValue;
-  /** Present when asked for, known and not compacted. */
+  /** The previous key-value, if it was requested, existed and has not been compacted. */
   readonly prevKv?: KeyValue;
 }
 
-/** All matching events of one revision, in the order of the ops; or none: everything <= revision has been delivered. */
+/**
+ * All matching events of one revision, in operation order. An empty batch is a progress
+ * notification: every event up to `revision` has been delivered.
+ */
 export interface WatchBatch {
   readonly revision: Revision;
   readonly events: readonly WatchEvent[];
@@ -145,12 +204,12 @@ export interface WatchBatch {
 
 export interface Lease {
   readonly id: bigint;
-  /** Seconds left. */
+  /** The remaining time to live, in seconds. */
   readonly ttlSeconds: number;
   readonly grantedTtlSeconds: number;
 }
 
-/** `revision`: see KeyValueStore. */
+/** A new lease, with the store's revision at the time of the grant. */
 export type GrantedLease = Lease & { readonly revision: Revision };
 
 export type AlarmType = 'nospace' | 'corrupt';
@@ -159,7 +218,7 @@ export interface StoreStatus {
   readonly revision: Revision;
   readonly compactRevision: Revision;
   readonly sizeBytes: number;
-  /** Of those, what is not free again; absent where sizeBytes says it. */
+  /** The part of `sizeBytes` that is not free space. If absent, it equals `sizeBytes`. */
   readonly inUseBytes?: number;
   readonly quotaBytes: number;
   readonly hasLeader: boolean;
@@ -168,36 +227,71 @@ export interface StoreStatus {
 }
 
 /**
- * Every method may throw StoreError (errors.ts); writes that throw 'timeout' may still have happened. Each write tells the
- * store's revision as it left it, whatever has been written since: with it a history of answers can be put in order.
+ * A key-value store with the semantics of etcd v3.
+ *
+ * Every method can fail with a StoreError. A write that fails with `timeout` may still have been
+ * applied. Each write returns the store's revision immediately after that write, so results can be
+ * ordered even when writes are concurrent.
+ *
+ * @example
+ *   const key = new TextEncoder().encode('greeting');
+ *   const value = new TextEncoder().encode('hello');
+ *   await kv.txn({ compare: [], success: [{ type: 'put', key, value }], failure: [] });
+ *   const { kvs } = await kv.range({ key });
  */
 export interface KeyValueStore {
-  /** The current revision, where it takes no question to others to know of every acknowledged write; else range() tells it. */
+  /**
+   * The current revision, if it is known to include every acknowledged write without contacting
+   * other members. Otherwise, call `range` to get it.
+   */
   readonly currentRevision?: Revision | undefined;
-  /** A moment of the past: nothing changes any more, and nothing can be written. */
+  /** True for a read-only view of a past revision, which never changes. */
   readonly standsStill?: true | undefined;
+  /**
+   * Reads a key or a key range.
+   * @throws StoreError `compacted` or `future-revision` if `query.revision` is not available.
+   */
   range(query: RangeQuery): Promise<RangeResult>;
   txn(txn: Txn): Promise<TxnResult>;
-  /** Ends (returns) when `signal` aborts; throws StoreError 'compacted' when its position was compacted away. */
+  /**
+   * Streams changes in revision order until `signal` aborts.
+   * @throws StoreError `compacted` during iteration if the next revision has been compacted.
+   * @example
+   *   for await (const { events } of kv.watch({ key }, signal)) {
+   *     for (const event of events) console.log(event.type, event.kv.modRevision);
+   *   }
+   */
   watch(query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchBatch>;
-  /** Errors: 'compacted' (already), 'future-revision'. */
+  /**
+   * Discards the history before `revision`. Resolves to the current revision.
+   * @throws StoreError `compacted` if it is already compacted, or `future-revision`.
+   */
   compact(revision: Revision): Promise<Revision>;
-  /** id absent or 0n: the store picks one. Errors: 'lease-exists', 'lease-ttl-too-large'. */
+  /**
+   * Grants a lease with a TTL in seconds. If `id` is absent or 0n, the store chooses the ID.
+   * @throws StoreError `lease-exists` or `lease-ttl-too-large`.
+   */
   grantLease(ttlSeconds: number, id?: bigint): Promise<GrantedLease>;
-  /** Error: 'lease-not-found'. */
+  /**
+   * Resets the lease's remaining time to its granted TTL.
+   * @throws StoreError `lease-not-found`.
+   */
   keepLeaseAlive(id: bigint): Promise<Lease>;
-  /** Deletes the lease's keys in one revision. Error: 'lease-not-found'. */
+  /**
+   * Revokes the lease and deletes its keys in one revision.
+   * @throws StoreError `lease-not-found`.
+   */
   revokeLease(id: bigint): Promise<Revision>;
   status(): Promise<StoreStatus>;
   close(): Promise<void>;
 }
 
-/** The `end` that makes [prefix, end) all keys starting with `prefix`. */
+/** Returns the `end` for which `[prefix, end)` covers all keys that start with `prefix`. */
 export function prefixEnd(prefix: Uint8Array): Uint8Array {
   for (let i = prefix.length - 1; i >= 0; i--) {
     const byte = prefix[i] ?? 0;
     if (byte < 0xff) {
-      // Not slice(): that of a Buffer is a view, and the next line would change the prefix.
+      // Buffer's slice() returns a view, so the next line would modify the prefix.
       const end = Uint8Array.from(prefix.subarray(0, i + 1));
       end[i] = byte + 1;
       return end;

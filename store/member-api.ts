@@ -1,5 +1,5 @@
-// StoreNode: what one member offers beyond KeyValueStore: to etcd's gRPC services, to the command line and to whoever
-// runs the cluster. Plain data and interfaces; member.ts implements them. Semantics are etcd 3.6's.
+// The interfaces that a member offers beyond KeyValueStore, for the etcd gRPC services, the CLI and
+// cluster operation. They follow the semantics of etcd 3.6.
 import type {
   KeyValue,
   KeyValueStore,
@@ -14,7 +14,7 @@ import type {
 } from './kv.js';
 import type { MetricFamily } from '../runtime/metrics.js';
 
-/** What goes into the header of every etcd answer. */
+/** The fields of etcd's ResponseHeader. */
 export interface NodeHeader {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -23,117 +23,142 @@ export interface NodeHeader {
 }
 
 /**
- * Who asks, while authentication is on. Absent: trusted, nothing is checked (the API server in this process).
- * `user` '' = no credentials. `authRevision`: what the caller's token was made at; 0 = from a certificate.
+ * The identity behind a request. An absent caller is trusted and not checked, as for the API server
+ * in this process. An empty `user` means no credentials. `authRevision` is the auth revision at
+ * which the token was issued, or 0 for a client certificate.
  */
 export interface Caller {
   readonly user: string;
   readonly authRevision: number;
 }
 
-/** A watch that can also be followed without a promise an event. It has one consumer, in one of the two ways. */
+/**
+ * A watch that can also be polled, which avoids a promise per event. Its single consumer must
+ * either iterate or poll.
+ */
 export interface NodeWatch extends AsyncIterable<WatchBatch> {
-  /** The next whole revision if one is at hand. Throws, once, what ended the watch. */
+  /** Returns the next complete revision, if one is ready. Throws the watch's final error once. */
   take(): WatchBatch | undefined;
-  /** `listener` is called whenever there may be something to take again after there was nothing; it takes later. */
+  /** Calls `listener` when batches may have become available. The listener must defer `take`. */
   onReady(listener: () => void): void;
-  /** Everything up to here has been taken; undefined while something is at hand or history is still being read. */
+  /**
+   * The revision up to which all events have been taken. Undefined while batches are pending or
+   * history is being read.
+   */
   readonly takenTo: Revision | undefined;
 }
 
-/** A KeyValueStore as one caller may use it, and the rest of etcd's lease API. Errors: 'permission-denied', 'user-empty', … */
+/**
+ * A KeyValueStore with one caller's permissions, plus the rest of etcd's lease API. Methods can
+ * fail with `permission-denied`, `user-empty` and other auth errors.
+ */
 export interface NodeStore extends KeyValueStore {
   /**
-   * As range, for any size: `take` gets the key-values piece by piece, in order, and may throw to end it; so may `check`,
-   * which is called before anything is read.
+   * A streaming `range` for results of any size. `take` receives the key-values in ordered slices,
+   * and `check` runs before anything is read. Either may throw to abort the read.
    */
   rangeTo(
     query: RangeQuery,
     take: (kvs: readonly KeyValue[]) => void,
     check?: () => void,
   ): Promise<Omit<RangeResult, 'kvs'>>;
-  /** `tell` is told what a txn without writes reads, as it is read, and may throw to end it. */
+  /**
+   * For a read-only txn, `onRead` receives key-values as they are read and may throw to abort it.
+   */
   txn(txn: Txn, tell?: (kvs: readonly KeyValue[]) => void): Promise<TxnResult>;
-  /** What the caller may not watch is refused with a throw, at once. */
+  /** Throws synchronously if the caller lacks permission. */
   watch(query: WatchQuery, signal: AbortSignal): NodeWatch;
-  /** `physical`: resolve only when the rows are gone. */
+  /** With `physical`, resolves only after the old revisions are removed from the database. */
   compact(revision: Revision, physical?: boolean): Promise<Revision>;
-  /** Asked of the leader. Undefined: no such lease. `keys` only when asked for. */
+  /** Queries the leader. Resolves to undefined for an unknown lease. `keys` requires `withKeys`. */
   leaseTimeToLive(
     id: bigint,
     withKeys: boolean,
   ): Promise<(Lease & { readonly keys: readonly Uint8Array[] }) | undefined>;
-  /** Ids, the lease with the least time left first. */
+  /** Lists lease IDs, ordered by remaining time, shortest first. */
   leases(): Promise<readonly bigint[]>;
 }
 
 export interface MemberInfo {
   readonly id: bigint;
-  /** '' until the member has started and told. */
+  /** Empty until the member has started and published its name. */
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
-  /** It has told its name, without any client URL to show for it. See hasStarted (state/members.ts). */
+  /**
+   * Set if the member has published its name but has no client URLs. See hasStarted in
+   * state/members.ts.
+   */
   readonly isStarted?: true;
 }
 
-/** One membership change at a time, refused when it could cost the quorum. All answers list all members, by id. */
+/**
+ * Changes membership one member at a time and rejects changes that risk losing quorum. Results list
+ * all members, sorted by ID.
+ */
 export interface ClusterAdmin {
   members(linearizable: boolean, caller?: Caller): Promise<readonly MemberInfo[]>;
-  /** Errors: 'member-bad-urls', 'peer-urls-exist', 'member-exists', 'too-many-learners', 'not-enough-started', 'unhealthy'. */
+  /**
+   * @throws StoreError `member-bad-urls`, `peer-urls-exist`, `member-exists`, `too-many-learners`,
+   * `not-enough-started` or `unhealthy`.
+   */
   addMember(
     peerUrls: readonly string[],
     isLearner: boolean,
     caller?: Caller,
   ): Promise<{ readonly member: MemberInfo; readonly members: readonly MemberInfo[] }>;
-  /** Errors: 'member-not-found', 'not-enough-started', 'unhealthy'. */
+  /** @throws StoreError `member-not-found`, `not-enough-started` or `unhealthy`. */
   removeMember(id: bigint, caller?: Caller): Promise<readonly MemberInfo[]>;
   updateMember(
     id: bigint,
     peerUrls: readonly string[],
     caller?: Caller,
   ): Promise<readonly MemberInfo[]>;
-  /** Errors: 'member-not-found', 'member-not-learner', 'learner-not-ready'. */
+  /** @throws StoreError `member-not-found`, `member-not-learner` or `learner-not-ready`. */
   promoteMember(id: bigint, caller?: Caller): Promise<readonly MemberInfo[]>;
-  /** Resolves when `target` leads. Errors: 'not-leader' (asked of another), 'bad-transferee', 'timeout'. */
+  /**
+   * Resolves when `target` is the leader.
+   * @throws StoreError `not-leader` if this member is not the leader, `bad-transferee` or
+   * `timeout`.
+   */
   moveLeader(target: bigint, caller?: Caller): Promise<void>;
 }
 
 export interface NodeAlarm {
-  /** 0n in a question: any member. */
+  /** In a request, 0n means any member. */
   readonly memberId: bigint;
   readonly alarm: 'nospace' | 'corrupt';
 }
 
 export interface NodeStatus {
-  /** Size of the file, free pages included, and the part in use. */
+  /** The database file size, including free pages. */
   readonly dbSizeBytes: number;
   readonly dbSizeInUseBytes: number;
-  /** 0 = none. */
+  /** 0 if there is no quota. */
   readonly quotaBytes: number;
-  /** 0n = none. */
+  /** 0n if there is no leader. */
   readonly leader: bigint;
   readonly raftIndex: number;
   readonly raftTerm: number;
   readonly raftAppliedIndex: number;
   readonly isLearner: boolean;
-  /** etcd's texts: 'etcdserver: no leader', 'memberID:1 alarm:NOSPACE '. */
+  /** Messages in etcd's format, such as 'etcdserver: no leader' and 'memberID:1 alarm:NOSPACE '. */
   readonly errors: readonly string[];
 }
 
 export interface KeyHashAnswer {
   readonly hash: number;
-  /** -1: never compacted. */
+  /** -1 if the store has never been compacted. */
   readonly compactRevision: number;
   readonly hashRevision: number;
 }
 
-/** A whole backup in etcd's file format (bbolt), without the SHA-256 that the stream and the file end with. */
+/** A backup in etcd's bbolt format, without the trailing SHA-256. */
 export interface NodeSnapshot {
   readonly sizeBytes: number;
   readonly revision: Revision;
-  /** Of any size; their sum is sizeBytes. Ending the iteration early frees what the snapshot holds. */
+  /** Chunks of any size that add up to `sizeBytes`. Ending the iteration releases the snapshot. */
   readonly chunks: AsyncIterable<Uint8Array>;
 }
 
@@ -142,13 +167,16 @@ export interface NodeMaintenance {
   status(caller?: Caller): Promise<NodeStatus>;
   alarms(caller?: Caller): Promise<readonly NodeAlarm[]>;
   activateAlarm(alarm: NodeAlarm, caller?: Caller): Promise<readonly NodeAlarm[]>;
-  /** What was cleared. */
+  /** Resolves to the alarms that were cleared. */
   deactivateAlarm(alarm: NodeAlarm, caller?: Caller): Promise<readonly NodeAlarm[]>;
-  /** Rewrites this member's file. */
+  /** Rewrites this member's database file. */
   defragment(caller?: Caller): Promise<void>;
   /** etcd's Hash: CRC-32C over all buckets of this member. */
   hash(caller?: Caller): Promise<number>;
-  /** etcd's HashKV; 0 = now. Errors: 'compacted', 'future-revision'. */
+  /**
+   * etcd's HashKV. Revision 0 means the latest.
+   * @throws StoreError `compacted` or `future-revision`.
+   */
   hashKv(revision: Revision, caller?: Caller): Promise<KeyHashAnswer>;
   snapshot(caller?: Caller): Promise<NodeSnapshot>;
 }
@@ -156,20 +184,29 @@ export interface NodeMaintenance {
 export interface KeyPermission {
   readonly type: 'read' | 'write' | 'readwrite';
   readonly key: Uint8Array;
-  /** As KeyRange.end; absent: one key. */
+  /** The end of the range, as in KeyRange. If absent, the permission covers one key. */
   readonly end?: Uint8Array;
 }
 
-/** etcd's auth API. Every change goes through the log, adds one to the auth revision, and tells the revision of the keys then. */
+/**
+ * etcd's auth API. Every change goes through Raft, increments the auth revision and resolves to the
+ * current key-value revision.
+ */
 export interface AuthAdmin {
   status(caller?: Caller): Promise<{ readonly enabled: boolean; readonly authRevision: number }>;
   enable(caller?: Caller): Promise<Revision>;
   disable(caller?: Caller): Promise<Revision>;
-  /** A token. Errors: 'auth-not-enabled', 'auth-failed'. */
+  /**
+   * Resolves to a token.
+   * @throws StoreError `auth-not-enabled` or `auth-failed`.
+   */
   authenticate(name: string, password: string): Promise<string>;
-  /** Who a token stands for; undefined while authentication is off. Error: 'invalid-auth-token'. */
+  /**
+   * Resolves a token to its user, or to undefined if auth is disabled.
+   * @throws StoreError `invalid-auth-token`.
+   */
   callerOf(token: string): Promise<Caller | undefined>;
-  /** Whether authentication is on, without waiting. */
+  /** Whether auth is enabled, according to this member's local state. */
   readonly isEnabled: boolean;
   addUser(
     name: string,
@@ -177,7 +214,7 @@ export interface AuthAdmin {
     hashedPassword: string | undefined,
     caller?: Caller,
   ): Promise<Revision>;
-  /** Role names. */
+  /** Resolves to the user's role names. */
   getUser(name: string, caller?: Caller): Promise<readonly string[]>;
   listUsers(caller?: Caller): Promise<readonly string[]>;
   deleteUser(name: string, caller?: Caller): Promise<Revision>;
@@ -202,31 +239,33 @@ export interface AuthAdmin {
   ): Promise<Revision>;
 }
 
-/** How a member stands, for who watches it live. */
+/** A member's current Raft state, for live monitoring. */
 export interface NodePulse {
   readonly role: 'leader' | 'follower' | 'candidate';
-  /** 0n = none known. */
+  /** 0n if no leader is known. */
   readonly leader: bigint;
   readonly term: number;
-  /** Last entry in its log. */
+  /** The index of the last log entry. */
   readonly lastIndex: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** Since it heard the leader; a leader: since it last counted who hears it. */
+  /**
+   * The time since the last message from the leader. On a leader, the time since its quorum check.
+   */
   readonly heardMs: number;
-  /** At which it asks for votes. */
+  /** The election timeout: the value of `heardMs` at which the member campaigns. */
   readonly patienceMs: number;
-  /** Older revisions are forgotten. */
+  /** Earlier revisions have been compacted. */
   readonly compactRevision: number;
 }
 
 export interface StoreNode {
   readonly name: string;
   pulse(): NodePulse;
-  /** As --name has it; the id in hex until it is known. */
+  /** Returns a member's --name, or its hexadecimal ID if the name is not known yet. */
   nameOf(member: bigint): string;
   header(): NodeHeader;
-  /** The store as `caller` may use it; cheap, so take it per request. */
+  /** Returns the store with `caller`'s permissions. It is cheap enough to call per request. */
   storeFor(caller?: Caller): NodeStore;
   readonly cluster: ClusterAdmin;
   readonly maintenance: NodeMaintenance;
@@ -234,14 +273,17 @@ export interface StoreNode {
   readonly hasLeader: boolean;
   readonly isLeader: boolean;
   readonly isLearner: boolean;
-  /** Of one transaction; those nested in it count apart. */
+  /** The maximum number of ops in one transaction. Nested transactions are counted separately. */
   readonly maxTxnOps: number;
-  /** Members that vote and that no message reaches now. */
+  /** The voters that this member cannot currently reach. */
   readonly unreachable: readonly MemberInfo[];
-  /** What this member counts about itself, as of now. */
+  /** Returns this member's current metrics. */
   metrics(): readonly MetricFamily[];
-  /** Called at every change of leader (0n = none) or of this member's role; returns how to stop listening. */
+  /**
+   * Calls `listener` when the leader (0n for none) or this member's role changes. Returns a
+   * function that unsubscribes.
+   */
   onLeaderChange(listener: (leader: bigint) => void): () => void;
-  /** Resolves when this member was removed from its cluster: the process stops then, with exit code 0. */
+  /** Resolves when this member is removed from its cluster. The process then exits with code 0. */
   readonly removed: Promise<void>;
 }

@@ -1,5 +1,4 @@
-// frontdesk/store: the embedded etcd alone, for programs. What clients of etcd need is at `url`; the program itself needs no
-// client. Read next: kv.ts, what the store does; member/open-member.ts.
+// The `frontdesk/store` entry point: the embedded etcd-compatible store without the API server.
 import { setImmediate } from 'node:timers';
 import { checkedKv } from './kv-argument-checks.js';
 import type { Clock } from '../runtime/clock.js';
@@ -13,37 +12,58 @@ export { StoreError, type StoreErrorCode } from './errors.js';
 export type * from './kv.js';
 export type { Clock };
 
+/** Options for {@link startStore}. */
 export interface StoreOptions {
-  /** Where the log and the tables are kept. Default: nowhere, the store is in memory. */
+  /** The directory for the WAL and the database. By default, the store is in memory. */
   readonly dataDir?: string | undefined;
-  /** Where etcd's API (3.6, gRPC and JSON) is served. Default: `http://127.0.0.1:0`, any free port. Empty: nowhere. */
+  /**
+   * The URLs on which to serve the etcd 3.6 API (gRPC and JSON). The default, `http://127.0.0.1:0`,
+   * selects a free port. An empty array disables the API.
+   */
   readonly listenClientUrls?: readonly string[] | undefined;
-  /** The time that leases go by. */
+  /** The clock that drives lease expiry. The default is the system clock. */
   readonly clock?: Clock | undefined;
-  /** Uniform in [0, 1): ids of leases. */
+  /** Returns a uniform number in [0, 1), used for lease IDs. The default is `Math.random`. */
   readonly random?: (() => number) | undefined;
-  /** Hears why the store of a dataDir can go on no more: a disk that fails, a log that is broken. All calls fail then. */
+  /**
+   * Called when a store with a `dataDir` fails permanently, for example on a disk error or a
+   * corrupt WAL. All later calls fail.
+   */
   readonly onFatal?: ((error: unknown) => void) | undefined;
 }
 
+/** A running store. Stop it with `stop` or `await using`. */
 export interface Store {
-  /** The first of listenClientUrls, with its port; empty: there is none. */
+  /** The first client URL, with its bound port. Empty if the API is disabled. */
   readonly url: string;
-  /** The same keys, without a socket. */
+  /** In-process access to the same keys that are served at `url`. */
   readonly kv: KeyValueStore;
-  /** Removes all keys and leases. Revisions go on, and open watches hear of each key that goes. */
+  /**
+   * Deletes all keys and leases. The revision keeps increasing, and open watches see the deletes.
+   */
   reset(): Promise<void>;
-  /** May be called again. */
+  /** Stops the listeners and closes the store. It is safe to call more than once. */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** Rejects with TypeError (an option that there is not, or of another type), DataFolderError (somebody else has dataDir open) or the system's error for an address that cannot be had. */
+/**
+ * Starts a single-member etcd-compatible store in this process.
+ *
+ * @throws TypeError if an option is unknown or has the wrong type.
+ * @throws DataDirError if `dataDir` is in use or is not writable.
+ * @throws A system error such as EADDRINUSE if a URL cannot be bound.
+ * @example
+ *   import { startStore } from 'frontdesk/store';
+ *   await using store = await startStore();
+ *   console.log(store.url); // The endpoint for etcd clients.
+ *   const { kvs } = await store.kv.range({ key: new TextEncoder().encode('a') });
+ */
 export async function startStore(options: StoreOptions = {}): Promise<Store> {
   const { dataDir, clock, onFatal = () => undefined, ...others } = options;
   // eslint-disable-next-line no-restricted-syntax -- composition of the store
   const { listenClientUrls = ['http://127.0.0.1:0'], random = Math.random, ...unknown } = others;
-  // `datadir` would be a store in memory.
+  // A typo such as `datadir` would otherwise silently create an in-memory store.
   for (const name of Object.keys(unknown)) throw new TypeError(`unknown option: ${name}`);
   const wrong = wrongOption(options, wanted);
   if (wrong !== undefined) throw new TypeError(wrong.message);
@@ -58,7 +78,7 @@ export async function startStore(options: StoreOptions = {}): Promise<Store> {
   const close = async (): Promise<void> => {
     await api?.close(graceMs);
     await member.close();
-    // Node lets go of what is closed at the end of a turn.
+    // Node releases closed handles at the end of an event-loop iteration.
     await new Promise(setImmediate);
   };
   try {

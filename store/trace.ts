@@ -1,94 +1,108 @@
-// Trace: what happens to a request between its socket, the disks of all members and the watchers, told to whoever listens. One
-// a cluster, handed down to every floor. Costs nothing while nobody listens: `trace.mark?.('saved', { … })` builds nothing then.
-// Many requests share a log entry, and an entry is saved, committed and seen for all of them at once: marks are joined by the
-// request's id, the entry's index and the revision (journeyOf).
+// Traces a request from its socket through every member's disk to the watchers. Each cluster has
+// one Trace, which all layers share. It costs nothing without listeners, because `trace.mark?.(…)`
+// then skips building its arguments.
+//
+// Many requests can share one log entry, so `selectRequestMarks` joins marks by request ID, log
+// index and revision.
 import type { Clock } from '../runtime/clock.js';
 import type { Txn } from './kv.js';
 
-/** The trace of a client's own, of which its request is a part (W3C Trace Context). */
+/** The client's trace that a request belongs to (W3C Trace Context). */
 export interface TraceParent {
   /** 16 bytes, in hex. */
   readonly traceId: string;
-  /** 8 bytes, in hex: who asked. */
+  /** The parent span's ID: 8 bytes, in hex. */
   readonly spanId: string;
-  /** Whoever began the trace wants it recorded. */
+  /** The sampled flag of the `traceparent` header. */
   readonly isSampled: boolean;
-  /** What others on the way have to say to each other; '' = nothing. */
+  /** The `tracestate` header, or an empty string. */
   readonly state: string;
 }
 
-/** Every mark there is, in the order of a write's way, with what is told of it. */
+/** All trace marks and their details, in the order in which a write passes them. */
 export interface Marks {
-  /** The head of a request has come. `id` is its audit id. */
+  /** The request headers have arrived. `id` is the audit ID. */
   received: {
     readonly id: string;
     readonly method: string;
     readonly path: string;
-    /** Query without '?'. */
+    /** The query string without '?'. */
     readonly search: string;
     readonly userAgent: string;
     readonly parent?: TraceParent;
   };
-  /** A stage of the API server has let it pass; `user`: whose it counts as by then. */
+  /** The request has passed an API server filter. `user` is its identity at that point. */
   passed: {
     readonly id: string;
     readonly name: string;
     readonly user: { readonly name: string; readonly groups: readonly string[] };
   };
-  /** Its body is here. */
+  /** The request body has arrived. */
   sent: { readonly id: string; readonly contentType: string; readonly body: Uint8Array };
-  /** Defaults and admission have filled in what was left out. */
+  /** Defaulting and mutating admission are complete. */
   filled: { readonly id: string };
-  /** It keeps all rules. */
+  /** Validation has passed. */
   checked: { readonly id: string };
-  /** What the store is asked to do for it. */
+  /** The transaction has been submitted to the store. */
   asked: { readonly id: string; readonly txn: Txn };
-  /** Its command waits for the log. */
+  /** The command is queued for the Raft log. */
   proposed: { readonly id: string; readonly command: string };
-  /** An entry with the commands of these requests is in this member's log, on its way to the disk. */
+  /**
+   * An entry with these requests' commands was appended to this member's log, but is not synced
+   * yet.
+   */
   logged: {
     readonly index: number;
     readonly term: number;
     readonly bytes: number;
     readonly ids: readonly string[];
   };
-  /** All entries up to this one are on the disk of that member: its fdatasync has returned. Leaders hear it of others. */
+  /** `member` has synced all entries up to `index`. A leader also emits this for its followers. */
   saved: { readonly index: number; readonly member: bigint };
-  /** A quorum has all up to this one. */
+  /** A quorum has all entries up to `index`. */
   committed: { readonly index: number };
-  /** The entry is in the state of this member, which has this revision then. */
+  /** This member has applied the entry and is now at `revision`. */
   entered: { readonly index: number; readonly revision: number };
-  /** The command is in the state of this member. */
+  /** This member has applied the request's command. */
   applied: { readonly id: string; readonly revision: number };
-  /** The change was given to so many watchers of the API. */
+  /** The change was delivered to this many API watchers. */
   watched: {
     readonly revision: number;
     readonly key: string;
     readonly watchers: number;
-    /** Requests among them. */
+    /** The request IDs of those watchers. */
     readonly ids: readonly string[];
   };
-  /** This member hands out a snapshot of all it holds. */
+  /** This member is serving a snapshot. */
   copied: { readonly revision: number };
-  /** `message`: of a refusal. A watch may be refused after its answer, by an event in its stream. */
+  /**
+   * The response was sent. `message` describes an error, which a watch can also send later as an
+   * event.
+   */
   answered: { readonly id: string; readonly code: number; readonly message?: string };
-  /** The client has the answer, or has gone. */
+  /** The client has received the response or disconnected. */
   ended: { readonly id: string };
 }
 
-/** `atMs`: by the cluster's monotonic clock. */
+/** A recorded mark. `atMs` is on the cluster's monotonic clock. */
 export type Marked = {
   [Name in keyof Marks]: { readonly mark: Name; readonly atMs: number } & Marks[Name];
 }[keyof Marks];
 
-/** What the floors see of a Trace. */
+/** The emitting side of a Trace. */
 export interface Tracer {
-  /** Absent while nobody listens. False: nobody wants to hear more of this request. */
+  /**
+   * Undefined while there are no listeners. Returns false if no listener needs further marks for
+   * this request.
+   */
   readonly mark?:
     (<Name extends keyof Marks>(name: Name, detail: Marks[Name]) => boolean) | undefined;
 }
 
-/** Must be quick and must not throw. False as the answer to `received`: it needs to hear no more of that request. */
+/**
+ * A listener must be fast and must not throw. It can return false for `received` to opt out of that
+ * request.
+ */
 export type Listener = (marked: Marked) => unknown;
 
 export class Trace implements Tracer {
@@ -104,11 +118,11 @@ export class Trace implements Tracer {
     return this.#mark;
   }
 
-  /** Returns how to stop. */
+  /** Adds a listener and returns a function that removes it. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
     this.#mark ??= (name, detail) => {
-      // as: the compiler does not follow that name and detail belong together.
+      // Safe because `detail` is typed by `name`, which the compiler cannot correlate.
       const marked = { mark: name, atMs: this.#clock.monotonic(), ...detail } as unknown as Marked;
       let isWanted = false;
       for (const each of this.#listeners) if (each(marked) !== false) isWanted = true;
@@ -121,7 +135,7 @@ export class Trace implements Tracer {
   }
 }
 
-/** Those of `marks` that tell of one request: its own, those of its entries and of its revisions. */
+/** Selects the marks of one request, including those of its log entries and revisions. */
 export function journeyOf(id: string, marks: readonly Marked[]): readonly Marked[] {
   const indexes = marks.flatMap((each) =>
     each.mark === 'logged' && each.ids.includes(id) ? [each.index] : [],
@@ -130,7 +144,7 @@ export function journeyOf(id: string, marks: readonly Marked[]): readonly Marked
     marks.flatMap((each) => (each.mark === 'applied' && each.id === id ? [each.revision] : [])),
   );
   const reached = new Map<string, number>();
-  /** A mark counts for all entries up to its own that were not reached before. */
+  /** A mark covers all entries up to its index that no earlier mark covered. */
   const isFirstOf = (what: string, index: number): boolean => {
     const before = reached.get(what) ?? 0;
     reached.set(what, Math.max(before, index));

@@ -1,8 +1,8 @@
-// etcd's API as data: enums, messages and methods with etcd's own names and numbers. All else follows from this table: the
-// TypeScript types (messages.ts), the rows that the codec and the JSON gateway go by (schema.ts). A test holds it against
-// etcd's own declarations (schemas/etcd/rpc.json).
+// etcd's enums, messages and methods, with their protobuf names and numbers. The TypeScript types
+// (messages.ts) and the runtime schema (schema.ts) derive from these tables. A test compares them
+// with etcd's own declarations (schemas/etcd/rpc.json).
 
-/** A message holds plain numbers, since a client may send any. */
+/** Messages hold enums as plain numbers, because a client can send any value. */
 export const enums = {
   EventType: { PUT: 0, DELETE: 1 },
   PermissionType: { READ: 0, WRITE: 1, READWRITE: 2 },
@@ -18,8 +18,8 @@ export const enums = {
 } as const;
 
 /**
- * Field: its type and number. `[]` = a list, `?` = of a oneof. `id` and `uid` are int64 and uint64 that name something
- * instead of counting: exact whatever their value.
+ * Each field is `type number`. `[]` marks a repeated field and `?` a oneof member. `id` and `uid`
+ * are int64 and uint64 identifiers, which are decoded exactly, as bigints.
  */
 export const messages = {
   'mvccpb.KeyValue': {
@@ -291,7 +291,7 @@ export const messages = {
   'grpc.health.v1.HealthCheckResponse': { status: 'ServingStatus 1' },
 } as const;
 
-/** Request and response. */
+/** The request and response type of each method. */
 export const methods = {
   'etcdserverpb.KV/Range': ['RangeRequest', 'RangeResponse'],
   'etcdserverpb.KV/RangeStream': ['RangeRequest', 'stream RangeStreamResponse'],

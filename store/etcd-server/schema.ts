@@ -1,4 +1,4 @@
-// The rows of etcd's messages and methods, as the table in rpc.ts has them. Read codec.ts for how they become bytes.
+// Parses the tables in rpc.ts into message and method descriptors for the codec and the gateway.
 import assert from 'node:assert/strict';
 import * as rpc from './rpc.js';
 
@@ -9,25 +9,25 @@ export interface FieldRow {
   readonly number: number;
   readonly kind: ScalarKind | 'enum' | 'message';
   readonly isRepeated: boolean;
-  /** Name of the enum, full name of the message, '' for scalars. */
+  /** The enum name or the fully qualified message name. Empty for scalars. */
   readonly type: string;
-  /** Absent from a decoded message unless it was on the wire. */
+  /** A oneof field is absent from a decoded message unless it was on the wire. */
   readonly isOneof: boolean;
-  /** A 64-bit identity, kept as bigint; the other 64-bit fields count something and are numbers. */
+  /** True for a 64-bit ID, which is a bigint. Other 64-bit fields are counters and are numbers. */
   readonly isIdentity: boolean;
 }
 
 export interface MessageRow {
-  /** As 'etcdserverpb.PutRequest'. */
+  /** For example, `etcdserverpb.PutRequest`. */
   readonly name: string;
-  /** By number, ascending: the order they are written in. */
+  /** In ascending field number order, which is the order on the wire. */
   readonly fields: readonly FieldRow[];
 }
 
 export interface MethodRow {
   readonly service: string;
   readonly name: string;
-  /** As '/etcdserverpb.KV/Put'. */
+  /** For example, `/etcdserverpb.KV/Put`. */
   readonly path: string;
   readonly request: string;
   readonly response: string;
@@ -37,9 +37,9 @@ export interface MethodRow {
 
 export interface Schema {
   readonly messages: ReadonlyMap<string, MessageRow>;
-  /** Name -> value name -> number. */
+  /** Maps each enum name to its values. */
   readonly enums: ReadonlyMap<string, Readonly<Record<string, number>>>;
-  /** By path. */
+  /** Keyed by method path. */
   readonly methods: ReadonlyMap<string, MethodRow>;
 }
 

@@ -1,5 +1,5 @@
-// etcd's API on the client URLs of one member: gRPC for all services, and whatever HTTP handler is given beside it.
-// Read handler-types.ts for the handlers, grpc-server.ts for how calls reach them, listener.ts for the ports.
+// Serves the etcd gRPC API on a member's client URLs, with an optional HTTP handler on the same
+// ports.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { systemClock } from '../../runtime/clock.js';
 import { givenServer } from '../../runtime/net/http1-pipelining.js';
@@ -24,44 +24,50 @@ export interface EtcdServerOptions extends Pick<
   ListenerOptions,
   'tls' | 'rejected' | 'clock' | 'connectionsMax'
 > {
-  /** As etcd's --listen-client-urls: http, https, unix; port 0 = any. */
+  /** etcd's --listen-client-urls (http, https or unix). Port 0 selects a free port. */
   readonly listenClientUrls: readonly string[];
-  /** Answers what is not gRPC, over HTTP/1 and HTTP/2; absent: 404. */
+  /** Serves non-gRPC requests over HTTP/1 and HTTP/2. The default responds with 404. */
   readonly http?: HttpHandler;
-  /** Methods beside etcd's core: election, lock. */
+  /** Additional methods, such as the election and lock services. */
   readonly more?: readonly Served[];
-  /** The member's: a stream that asked for it is cut after three of these without a leader. Default 1000. */
+  /**
+   * The election timeout. `hasleader` streams end after three timeouts without a leader. Default
+   * 1000.
+   */
   readonly electionMs?: number;
-  /** etcd's --max-request-bytes; a message may have 512 KiB more. Default 1.5 MiB. */
+  /** etcd's --max-request-bytes. A gRPC message may be 512 KiB larger. Default 1.5 MiB. */
   readonly maxRequestBytes?: number;
-  /** etcd's --max-concurrent-streams, of one connection. Default 2^32 - 1. */
+  /** etcd's --max-concurrent-streams, per connection. Default 2^32 - 1. */
   readonly concurrentStreamsMax?: number;
   /** etcd's --watch-progress-notify-interval. Default 10 minutes, at least 100 ms. */
   readonly watchProgressIntervalMs?: number;
-  /** Who takes nothing of an answer for this long, or twice as long, is cut off. Default 60 s. */
+  /**
+   * A response is aborted after one to two times this long without the client reading. Default 60
+   * s.
+   */
   readonly unreadMs?: number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
-  /** Told of failures that nobody foresaw: they are bugs. */
+  /** Called with unexpected errors, which indicate bugs. */
   readonly report?: (error: unknown) => void;
-  /** Counted into; absent: a new one. */
+  /** The counters to update. By default, the server creates its own. */
   readonly metrics?: EtcdMetrics;
 }
 
 export interface EtcdServer {
-  /** As given, with the ports that were taken. */
+  /** The configured URLs, with the ports that were bound. */
   readonly urls: readonly string[];
   readonly metrics: EtcdMetrics;
-  /** Every method served, for who carries calls by other means. */
+  /** All method handlers, for use by other transports. */
   readonly served: readonly Served[];
-  /** Streams end with 'stopped', running calls have `graceMs` (default 1 s) to finish. Never rejects. */
+  /** Ends streams with `stopped` and gives running calls `graceMs` (default 1 s). Never rejects. */
   close(graceMs?: number): Promise<void>;
 }
 
 const progressIntervalMsMin = 100;
 const overheadBytes = 512 * 1024;
 
-/** What a member serves besides `more`. */
+/** Returns the handlers of etcd's core services and of `options.more`. */
 export function etcdServices(
   node: StoreNode,
   options: EtcdServerOptions,
@@ -89,7 +95,7 @@ export function etcdServices(
   ].map(againWithFreshCaller);
 }
 
-/** Errors: those of `listen`; then nothing is left open. */
+/** Starts the server. If a listener fails, it closes everything and rethrows the error. */
 export async function startEtcdServer(
   node: StoreNode,
   options: EtcdServerOptions,

@@ -1,12 +1,13 @@
-// cutUnread: who takes nothing of an answer for long gives its room to others. One that has been read may be followed by silence.
+// Aborts a response that the client has stopped reading, to free its memory. An idle stream with no
+// buffered data is not affected.
 
 /**
- * Node notices it after up to twice as long. The system has megabytes in its buffers for a slow client, and takes more only when a third of
- * them has been read: at 20 KB/s that is once a minute.
+ * Node may take twice this long to detect the timeout. The kernel buffers megabytes for a slow
+ * client and accepts more only after a third has been read, which is once a minute at 20 KB/s.
  */
 export const unreadMsDefault = 60_000;
 
-/** A stream of HTTP/2, or a response of either version. */
+/** An HTTP/2 stream, or an HTTP/1 or HTTP/2 response. */
 interface Answer {
   readonly writableLength: number;
   setTimeout(afterMs: number): unknown;
@@ -15,7 +16,7 @@ interface Answer {
 
 export function cutUnread(answer: Answer, afterMs: number, cut: () => void): void {
   answer.setTimeout(afterMs);
-  // A listener given to setTimeout would hear of the first silence alone, and a watch has many.
+  // A listener passed to setTimeout would fire only once, and a watch goes idle many times.
   answer.on('timeout', () => {
     if (answer.writableLength > 0) cut();
   });

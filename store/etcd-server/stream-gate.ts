@@ -1,10 +1,11 @@
-// StreamTurns: so many requests over HTTP/2 begin in one turn of the event loop. A client may send ten thousand in what is read at once,
-// and everybody waited for them. While some of a connection wait for their turn nothing more is read from it.
+// Limits how many HTTP/2 requests start per event-loop iteration. One socket read can contain ten
+// thousand requests, which would block the event loop. A connection is not read while it has queued
+// requests.
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
 import { inTurn } from '../../runtime/net/coalesce-chunks.js';
 import { Turnstile } from '../../runtime/scheduler/request-gate.js';
 
-/** Of a connection that Node's HTTP/2 reads itself. */
+/** The native handle of a socket that Node's HTTP/2 reads directly. */
 interface Handle {
   readStop?(): void;
   readStart?(): void;
@@ -12,12 +13,12 @@ interface Handle {
 
 export class StreamTurns {
   readonly #turnstile = new Turnstile();
-  /** How many wait. */
+  /** The number of queued streams per session. */
   readonly #waiting = new Map<Http2Session, number>();
 
-  /** Runs `begin` now or in a later turn, unless the client has left by then. */
+  /** Runs `begin` now or in a later iteration, unless the stream has closed by then. */
   enter(stream: ServerHttp2Stream, begin: () => void): void {
-    // Its client may leave while it waits, or have left already: then its error is yet to come.
+    // The client may reset the stream while it is queued, or the error may already be pending.
     stream.on('error', () => undefined);
     const { session } = stream;
     if (session === undefined) return;
@@ -33,7 +34,7 @@ export class StreamTurns {
 
   #wait(session: Http2Session): void {
     this.#waiting.set(session, (this.#waiting.get(session) ?? 0) + 1);
-    // Also when it was stopped before: Node itself may have begun anew.
+    // Stop reading on every call, because Node may have resumed on its own.
     handleOf(session)?.readStop?.();
   }
 
@@ -44,7 +45,7 @@ export class StreamTurns {
       return;
     }
     this.#waiting.delete(session);
-    // A dozen that go on at once would hold up everybody with what is read first.
+    // Resumptions are spread out, because the first reads of many sessions would block the loop.
     inTurn(() => {
       if (!this.#waiting.has(session)) handleOf(session)?.readStart?.();
     });
@@ -53,7 +54,7 @@ export class StreamTurns {
 
 function handleOf(session: Http2Session): Handle | undefined {
   if (session.destroyed) return undefined;
-  // as: Node's own field
+  // Safe because `_handle` is Node's own field, and it is treated as optional.
   const { _handle: handle } = session.socket as { _handle?: Handle | null };
   return handle ?? undefined;
 }

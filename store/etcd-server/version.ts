@@ -1,7 +1,7 @@
-// The release of etcd whose API and behaviour this is: clients and API servers turn features on and off by it.
+// The etcd release that this server emulates. Clients and API servers enable features based on it.
 
 export const etcdVersion = '3.6.14';
-/** The cluster's version: the release without its patch. */
+/** The cluster version, which is the release with patch 0. */
 export const clusterVersion = '3.6.0';
-/** Of the tables' format; what Snapshot messages carry. */
+/** The storage format version, which Snapshot responses carry. */
 export const storageVersion = '3.6.0';

@@ -1,10 +1,11 @@
-// Protobuf's wire format, both ways. The writer fills its buffer from the back: a message's length is known once its
-// fields are written, so nothing is measured beforehand. Numbers beyond 2^53 come in rounded: no counter gets there.
+// Reads and writes the protobuf wire format. The writer fills its buffer backwards, so a message's
+// length is known when its prefix is written and no sizing pass is needed. Numbers above 2^53 are
+// rounded on read, which no counter reaches.
 import assert from 'node:assert/strict';
 
 export const wireTypes = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 
-/** The bytes are not a message of this type. */
+/** The bytes are not a valid encoding of the message. */
 export class WireError extends Error {
   constructor(what: string) {
     super(`proto: ${what}`);
@@ -13,22 +14,22 @@ export class WireError extends Error {
 }
 
 const two32 = 0x1_0000_0000;
-/** A bigger buffer is not kept for the next message. */
+/** A larger buffer is not reused for the next message. */
 const keptBytesMax = 4 * 2 ** 20;
-/** Shorter ones are copied byte by byte: quicker than the call that copies them at once. */
+/** Shorter values are copied byte by byte, which is faster than calling `set`. */
 const shortBytes = 32;
 
 export class WireWriter {
   #buffer = Buffer.allocUnsafeSlow(2 ** 14);
-  /** What is written lies from here to the buffer's end. */
+  /** The written bytes run from this offset to the end of the buffer. */
   #at = this.#buffer.length;
 
-  /** Bytes so far; the difference of two marks is the length of what was written between them. */
+  /** The number of bytes written so far. */
   get length(): number {
     return this.#buffer.length - this.#at;
   }
 
-  /** A copy of everything, after which the writer is empty; `headBytes` are left free in front. */
+  /** Returns a copy of the output, after `headerBytes` of free space, and empties the writer. */
   take(headBytes = 0): Buffer {
     const out = Buffer.allocUnsafe(headBytes + this.length);
     this.#buffer.copy(out, headBytes, this.#at);
@@ -37,12 +38,12 @@ export class WireWriter {
     return out;
   }
 
-  /** Forgets what a failed encoding left. */
+  /** Discards the output of a failed encoding. */
   reset(): void {
     this.#at = this.#buffer.length;
   }
 
-  /** `value`: an integer, at least 0. */
+  /** `value` must be a non-negative integer. */
   varint(value: number): void {
     if (value < 0x80) {
       if (this.#at < 1) this.#grow(1);
@@ -59,14 +60,14 @@ export class WireWriter {
     this.#buffer[at] = rest;
   }
 
-  /** A count; negative ones take ten bytes. */
+  /** Writes a safe integer. A negative value takes ten bytes. */
   int64(value: number): void {
     assert(Number.isSafeInteger(value), 'counter out of range');
     if (value < 0) this.bigint(BigInt(value));
     else this.varint(value);
   }
 
-  /** Signed or unsigned: its 64 bits. */
+  /** Writes the low 64 bits of a signed or unsigned value. */
   bigint(value: bigint): void {
     const low = Number(BigInt.asUintN(32, value));
     const high = Number(BigInt.asUintN(32, value >> 32n));
@@ -75,7 +76,7 @@ export class WireWriter {
       return;
     }
     if (this.#at < 10) this.#grow(10);
-    // Seven bits a byte, lowest first: four bytes lie in `low`, the fifth in both, the others in `high`.
+    // Seven bits per byte, lowest first. Four bytes come from `low`, the fifth from both halves.
     let rest = high >>> 3;
     const size = 5 + sizeOfVarint(rest);
     let at = (this.#at -= size);
@@ -120,7 +121,7 @@ export class WireReader {
     this.end = bytes.length;
   }
 
-  /** An unsigned varint; beyond 2^53 rounded. */
+  /** Reads an unsigned varint. Values above 2^53 are rounded. */
   varint(): number {
     let value = 0;
     for (let scale = 1, count = 0; count < 10; scale *= 0x80, count++) {
@@ -131,17 +132,17 @@ export class WireReader {
     throw new WireError('integer overflow');
   }
 
-  /** A signed count. */
+  /** Reads a signed 64-bit varint as a number. */
   int64(): number {
     const start = this.at;
     const value = this.varint();
     if (value < 2 ** 53) return value;
-    // A small negative number is 2^64 less itself, which a double does not hold: once more, exactly.
+    // A negative value is encoded close to 2^64, which a double cannot hold. Reread it exactly.
     this.at = start;
     return Number(this.bigint());
   }
 
-  /** Signed. */
+  /** Reads a signed 64-bit varint exactly. */
   bigint(): bigint {
     const start = this.at;
     const value = this.varint();
@@ -155,7 +156,7 @@ export class WireReader {
     }
   }
 
-  /** A view of what was given to the constructor. */
+  /** Reads a length-delimited field as a view into the input. */
   raw(): Uint8Array {
     const end = this.varint() + this.at;
     if (end > this.end) throw new WireError('unexpected EOF');
@@ -164,7 +165,7 @@ export class WireReader {
     return bytes;
   }
 
-  /** Reads what lies in the next `length` bytes. */
+  /** Runs `read` with the reader limited to the next `length` bytes. */
   within<T>(length: number, read: (reader: this) => T): T {
     const { end } = this;
     if (this.at + length > end) throw new WireError('unexpected EOF');

@@ -1,6 +1,6 @@
-// Who a real etcd's folder belongs to and where its data stands: its identity (from the log), its fellow members (from the
-// newest .snap file, the membership changes behind it and the rows of the database) and the index of the log that the
-// database holds the state of. Refuses what could lose data: entries of the log that the database has not seen.
+// Reads an etcd data directory's identity (from the WAL), its membership (from the newest .snap
+// file, later conf changes and the database) and its applied index. It rejects a directory whose
+// WAL has unapplied writes, because importing it would lose them.
 import { join } from 'node:path';
 import type { Buffer } from 'node:buffer';
 import type { HardState } from '../consensus/raft/message.js';
@@ -24,7 +24,11 @@ export interface EtcdMember {
   readonly members: readonly MemberInfo[];
 }
 
-/** @param folder etcd's `member` folder; @param database its snap/db. Errors: BackupRefused, BackupDamaged */
+/**
+ * @param dir etcd's `member` directory.
+ * @param database Its snap/db file.
+ * @throws BackupRefused or BackupDamaged.
+ */
 export function membersOfEtcd(folder: string, database: ByteSource): EtcdMember {
   const { applied, rows } = readDatabase(database);
   const isKept = ({ index, type }: EtcdEntry): boolean => type !== 'normal' || index > applied;
@@ -70,7 +74,7 @@ function readDatabase(source: ByteSource): { applied: number; rows: readonly Mem
 const advice =
   'take a snapshot of it while it runs (etcdctl snapshot save) and restore that, or stop it with SIGTERM';
 
-/** Every entry that changes data must be in the database. */
+/** Every entry that changes data must have been applied to the database. */
 function requireApplied(folder: string, log: EtcdLog, applied: number): void {
   if (log.lastIndex < applied) {
     throw new BackupRefused(
@@ -80,25 +84,28 @@ function requireApplied(folder: string, log: EtcdLog, applied: number): void {
   const unseen = log.entries.filter((entry) => entry.index > applied && changesData(entry));
   if (unseen.length === 0) return;
   throw new BackupRefused(
-    `the log of ${folder} has ${unseen.length} writes that its database has not seen: that etcd did not stop in order; ${advice}`,
+    `the WAL of ${folder} has ${unseen.length} writes that were not applied to its database: etcd was not shut down cleanly; ${advice}`,
   );
 }
 
-/** Of several members, nobody alone knows that the end of its log counts. */
+/** In a cluster with several voters, one member cannot tell whether its WAL tail was committed. */
 function requireCommitted(folder: string, log: EtcdLog, applied: number, voters: number): void {
   if (voters === 1 || log.lastIndex <= Math.max(log.hardState.commit, applied)) return;
   throw new BackupRefused(
-    `the log of ${folder} ends with entries that may not be agreed upon; ${advice}`,
+    `the log of ${folder} ends with entries that may not be committed; ${advice}`,
   );
 }
 
-/** Fields of InternalRaftRequest that leave keys, leases, users and alarms alone: id, v2, header, cluster version, … */
+/**
+ * InternalRaftRequest fields that do not change keys, leases, users or alarms, such as the ID, v2
+ * requests, the header and the cluster version.
+ */
 const neutralFields: readonly number[] = [1, 2, 100, 1300, 1301, 1302];
 
 function changesData({ type, data }: EtcdEntry): boolean {
   if (type !== 'normal' || data.length === 0) return false;
   const fields = [...fieldsOf(data)];
-  // A request of the v2 API stands bare: the method and the path are its fields 2 and 3.
+  // A v2 API request is not wrapped. Its fields 2 and 3 are the method and the path.
   const method = fields.find(({ number }) => number === 2)?.bytes?.toString('latin1') ?? '';
   if (/^[A-Z]{3,6}$/.test(method)) return false;
   return fields.some(({ number }) => !neutralFields.includes(number));
@@ -108,7 +115,7 @@ interface Change {
   readonly index: number;
   readonly type: number;
   readonly id: bigint;
-  /** JSON of the member, or nothing. */
+  /** The member as JSON, if present. */
   readonly context: Buffer | undefined;
 }
 
@@ -128,7 +135,7 @@ function readChange({ index, type, data }: EtcdEntry): Change {
 
 class Membership {
   readonly #known: Map<bigint, MemberInfo>;
-  /** Whether it is a learner. */
+  /** Maps each current member's ID to whether it is a learner. */
   readonly #current: Map<bigint, boolean>;
 
   constructor(
@@ -146,7 +153,7 @@ class Membership {
     return [...this.#current.values()].filter((isLearner) => !isLearner).length;
   }
 
-  /** @param isNew behind what the membership at the start holds already */
+  /** @param isNew True if the change is later than the base membership. */
   apply({ type, id, context }: Change, isNew: boolean): void {
     if (context && context.length > 0 && type !== changeType.remove) this.#learn(id, context);
     if (!isNew) return;
@@ -157,16 +164,16 @@ class Membership {
 
   list(folder: string): readonly MemberInfo[] {
     if (this.#current.size === 0)
-      throw new BackupRefused(`${folder} does not say who its members are`);
+      throw new BackupRefused(`${folder} has no membership information`);
     return [...this.#current].map(([id, isLearner]) => {
       const row = this.#known.get(id);
       if (!row || row.peerUrls.length === 0)
-        throw new BackupRefused(`${folder} does not say where member ${id.toString(16)} is`);
+        throw new BackupRefused(`${folder} has no peer URLs for member ${id.toString(16)}`);
       return { ...row, isLearner };
     });
   }
 
-  /** Names and client URLs come by other ways too and are newer in the database. */
+  /** Takes only the peer URLs of a known member. The database has newer names and client URLs. */
   #learn(id: bigint, context: Buffer): void {
     const told = readMember(id, context);
     const known = this.#known.get(id);

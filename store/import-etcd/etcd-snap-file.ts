@@ -1,4 +1,4 @@
-// The .snap files of a real etcd: which members there were at which index of the log. (What else they hold is in the database.)
+// Reads the index, term and membership from etcd's .snap files. The database has their other data.
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
@@ -13,7 +13,10 @@ export interface EtcdSnapMark {
   readonly membership: Membership;
 }
 
-/** The newest one that the log knows too, as etcd chooses it. Undefined: none, so the log tells everything. */
+/**
+ * Returns the newest snapshot that the WAL also records, as etcd does. If there is none, the WAL
+ * has the complete history.
+ */
 export function newestSnapMark(
   folder: string,
   marks: readonly { readonly index: number; readonly term: number }[],
@@ -39,7 +42,7 @@ function readSnapFile(file: Buffer): EtcdSnapMark {
   const outer = fieldMap(file);
   const data = outer.get(2)?.bytes;
   if (!data) throw new Error('it is empty');
-  if (crc32c(0, data) !== numberOf(outer, 1)) throw new Error('its checksum is wrong');
+  if (crc32c(0, data) !== numberOf(outer, 1)) throw new Error('checksum mismatch');
   const metadata = fieldMap(fieldMap(data).get(2)?.bytes ?? Buffer.alloc(0));
   return {
     index: numberOf(metadata, 2),
@@ -56,13 +59,13 @@ function confStateOf(message: Buffer): Membership {
     if (number === 1) voters.push(...ids);
     else if (number === 2) learners.push(...ids);
     else if ((number === 3 || number === 4) && ids.length > 0)
-      throw new Error('its membership was just changing');
+      throw new Error('it has a joint configuration');
   }
   return { voters, learners };
 }
 
 function packedNumbers(bytes: Buffer): bigint[] {
-  // Each number as if it were field 1 of a message of its own.
+  // Decodes each varint by wrapping it as field 1 of a message.
   const numbers: bigint[] = [];
   let start = 0;
   bytes.forEach((byte, at) => {

@@ -1,7 +1,8 @@
-// Reads the write-ahead log of a real etcd, as far as taking over its folder needs it: who the member is, where the log
-// ends, how the membership changed. Every record's checksum is checked. A tail that a crash cut off ends the log.
+// Reads from etcd's WAL what an import needs: the member's identity, the end of the log and the
+// membership changes. Every checksum is verified, and a torn tail ends the log.
 //
-// A file is frames: u64 (low 56 bits: bytes of the record; top byte 0x80 + bytes of padding), then the record as protobuf.
+// Each frame is a u64 followed by a protobuf record. The low 56 bits are the record length, and the
+// top byte is 0x80 plus the padding length.
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
@@ -17,9 +18,9 @@ export interface EtcdLog {
   readonly lastIndex: number;
   readonly lastTerm: number;
   readonly hardState: HardState;
-  /** Snapshots the log knows of. */
+  /** The snapshots recorded in the WAL. */
   readonly marks: readonly { readonly index: number; readonly term: number }[];
-  /** Those asked for, in index order. */
+  /** The entries that passed the filter, in index order. */
   readonly entries: readonly EtcdEntry[];
 }
 
@@ -33,13 +34,16 @@ export interface EtcdEntry {
 const recordType = { metadata: 1, entry: 2, state: 3, crc: 4, snapshot: 5 } as const;
 const entryTypes = ['normal', 'conf-change', 'conf-change-v2'] as const;
 
-/** @param keeps which entries to keep. Error: BackupDamaged */
+/**
+ * @param filter Selects the entries to return.
+ * @throws BackupDamaged if the WAL is missing or corrupt.
+ */
 export function readEtcdLog(folder: string, keeps: (entry: EtcdEntry) => boolean): EtcdLog {
   const names = fs
     .readdirSync(folder)
     .filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name))
     .sort();
-  if (names.length === 0) throw new BackupDamaged(folder, 'there is no log in it');
+  if (names.length === 0) throw new BackupDamaged(folder, 'it contains no WAL files');
   const reading = new Reading(keeps);
   names.forEach((name, at) => {
     const source = openFile(join(folder, name));
@@ -62,13 +66,13 @@ function readFile(source: ByteSource, reading: Reading, isLast: boolean): void {
     const end = offset + 8 + length + padding;
     if (end > source.sizeBytes) {
       if (isLast) return;
-      throw new BackupDamaged(source.path, 'a record is cut off', offset);
+      throw new BackupDamaged(source.path, 'truncated record', offset);
     }
     const bytes = source.read(offset + 8, length);
     try {
       reading.record(bytes);
     } catch (error) {
-      // The last write of a crash leaves sectors of zeros.
+      // A torn write leaves zeroed sectors.
       if (isLast && hasZeroSector(bytes, offset + 8)) return;
       const why = error instanceof Error ? error.message : String(error);
       throw new BackupDamaged(source.path, why, offset);
@@ -106,20 +110,20 @@ class Reading {
     const data = fields.get(3)?.bytes ?? Buffer.alloc(0);
     if (type === recordType.crc) {
       if (this.#crc !== 0 && crc !== this.#crc)
-        throw new Error('the log file before it is another');
+        throw new Error('CRC mismatch with the previous WAL file');
       this.#crc = crc;
       return;
     }
     const sum = crc32c(this.#crc, data);
-    if (sum !== crc) throw new Error('the checksum of a record is wrong');
+    if (sum !== crc) throw new Error('record checksum mismatch');
     this.#take(type, data);
     this.#crc = sum;
   }
 
   result(folder: string): EtcdLog {
-    if (!this.#identity) throw new BackupDamaged(folder, 'it does not say whose log it is');
+    if (!this.#identity) throw new BackupDamaged(folder, 'the WAL has no metadata record');
     const newest = this.#marks.at(-1);
-    // A log may begin with a snapshot from the leader and have no entry yet.
+    // A WAL can start with a snapshot from the leader and have no entries yet.
     const last = newest && newest.index > this.#last.index ? newest : this.#last;
     return {
       ...this.#identity,
@@ -159,7 +163,7 @@ class Reading {
     } else throw new Error(`a record of unknown type ${type}`);
   }
 
-  /** An entry replaces what stood at its place and behind it (Raft §5.3). */
+  /** An entry replaces any existing entries at or after its index (Raft §5.3). */
   #add(entry: EtcdEntry): void {
     if (entry.index <= this.#last.index)
       this.#entries = this.#entries.filter(({ index }) => index < entry.index);

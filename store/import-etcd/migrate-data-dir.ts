@@ -1,7 +1,7 @@
-// Takes over the data folder of a real etcd (as `etcdctl snapshot restore` writes it, or an etcd left it when it was told
-// to stop): the same member of the same cluster, with the same data, under Frontdesk's own log and tables. What etcd wrote
-// is kept beside it. Whenever this is cut off, either etcd's folder or the finished new one stands under the name `member`,
-// or the next start puts it there.
+// Converts an etcd data directory (restored from a snapshot, or cleanly stopped) to frontdesk's WAL
+// and database, keeping the member ID, cluster ID and data. etcd's files are kept next to it. The
+// migration is crash-safe: `member` is either etcd's directory or the complete new one, or the next
+// start finishes the rename.
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { LogIdentity } from '../consensus/wal/record.js';
@@ -14,19 +14,20 @@ import { syncPath } from '../../runtime/sync-path.js';
 import { fillMemberFolder } from '../backup/restore.js';
 
 export interface Adopted extends Filled, LogIdentity {
-  /** Where etcd's own files are now. */
+  /** The directory that now holds etcd's original files. */
   readonly keptIn: string;
 }
 
 /**
- * Call with the data folder locked, before anything else opens it. Undefined: there was nothing to take over. Errors:
- * BackupRefused when the folder is in use or its log goes on beyond its database; BackupDamaged.
+ * Call it with the data directory locked and before anything else opens it. Returns undefined if
+ * there was nothing to migrate.
+ * @throws BackupRefused if etcd is running or has unapplied WAL entries, or BackupDamaged.
  */
 export async function adoptEtcdFolder(dataDir: string): Promise<Adopted | undefined> {
   const member = join(dataDir, 'member');
   const next = join(dataDir, 'member.new');
   if (!fs.existsSync(member) && fs.existsSync(next)) {
-    // Cut off between the two renames below: `next` was whole before the first of them.
+    // A crash occurred between the two renames below. `next` was complete before the first.
     fs.renameSync(next, member);
     syncPath(dataDir);
     return undefined;
@@ -61,7 +62,7 @@ export async function adoptEtcdFolder(dataDir: string): Promise<Adopted | undefi
 const magicOffset = 16;
 const magic = 0xed0cdaed;
 
-/** LMDB, which Frontdesk's own tables are in, begins otherwise. */
+/** Checks the bbolt magic number. frontdesk's own LMDB files have a different header. */
 export function isBbolt(path: string): boolean {
   if (!fs.existsSync(path)) return false;
   const source = openFile(path);
@@ -74,7 +75,7 @@ export function isBbolt(path: string): boolean {
   }
 }
 
-/** bbolt locks its file with flock, which Node cannot ask for; Linux lists who holds one. */
+/** bbolt locks its file with flock, which Node cannot query. Linux lists holders in /proc/locks. */
 export function requireUnused(path: string): void {
   const locks = '/proc/locks';
   if (!fs.existsSync(locks)) return;

@@ -1,14 +1,14 @@
-// The fields of a protobuf message without its description: enough for the few messages of etcd's log and snapshot files.
+// A schema-less protobuf reader for the few messages in etcd's WAL and snapshot files.
 import type { Buffer } from 'node:buffer';
 
 export interface ProtoField {
   readonly number: number;
-  /** A varint or fixed number; undefined for bytes. */
+  /** The value of a varint or fixed-width field. Undefined for a length-delimited field. */
   readonly value: bigint | undefined;
   readonly bytes: Buffer | undefined;
 }
 
-/** Error: when `message` is not one. */
+/** Throws if `message` is not valid protobuf. */
 export function* fieldsOf(message: Buffer): Generator<ProtoField> {
   let at = 0;
   const varint = (): bigint => {
@@ -19,27 +19,27 @@ export function* fieldsOf(message: Buffer): Generator<ProtoField> {
       value |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return BigInt.asUintN(64, value);
     }
-    throw new Error('a number is cut off');
+    throw new Error('truncated varint');
   };
   const take = (length: number): Buffer => {
-    if (at + length > message.length) throw new Error('a field is cut off');
+    if (at + length > message.length) throw new Error('truncated field');
     at += length;
     return message.subarray(at - length, at);
   };
   while (at < message.length) {
     const tag = Number(varint());
     const number = Math.floor(tag / 8);
-    if (number === 0) throw new Error('a field without number');
+    if (number === 0) throw new Error('invalid field number 0');
     if (tag % 8 === 0) yield { number, value: varint(), bytes: undefined };
     else if (tag % 8 === 1) yield { number, value: take(8).readBigUInt64LE(), bytes: undefined };
     else if (tag % 8 === 2) yield { number, value: undefined, bytes: take(Number(varint())) };
     else if (tag % 8 === 5)
       yield { number, value: BigInt(take(4).readUInt32LE()), bytes: undefined };
-    else throw new Error(`a field of kind ${tag % 8}`);
+    else throw new Error(`unsupported wire type ${tag % 8}`);
   }
 }
 
-/** The last value of each field. */
+/** Maps each field number to its last occurrence. */
 export function fieldMap(message: Buffer): ReadonlyMap<number, ProtoField> {
   return new Map([...fieldsOf(message)].map((field) => [field.number, field]));
 }

@@ -1,4 +1,4 @@
-// etcdserverpb.Auth over a node: every call is one of AuthAdmin's.
+// Implements etcdserverpb.Auth by delegating to AuthAdmin.
 import type { Revision } from '../../kv.js';
 import type { AuthAdmin, KeyPermission, StoreNode } from '../../member-api.js';
 import { StoreError } from '../../errors.js';
@@ -25,7 +25,7 @@ function switches(node: StoreNode): readonly Served[] {
       const { enabled, authRevision } = await auth.status(await call.caller());
       return { header: headerOf(node), enabled, authRevision };
     }),
-    // Without asking who calls: a token that ran out must not keep its holder from getting a new one.
+    // The caller is not resolved here, so that a client with an expired token can get a new one.
     unary('etcdserverpb.Auth/Authenticate', async ({ name, password }) => {
       const token = await auth.authenticate(name, password);
       return { header: headerOf(node), token };
@@ -90,14 +90,15 @@ function roles(node: StoreNode): readonly Served[] {
   ];
 }
 
-/** A method that changes something and answers with nothing but the header. */
+/** Returns a factory for mutating methods whose response contains only a header. */
 function changeOf(node: StoreNode) {
   return <Path extends AuthChange>(
     path: Path,
     run: (request: Methods[Path][0], caller: AuthCaller) => Promise<Revision>,
   ): Served =>
     unary<AuthChange>(path, async (request, call: Call) => {
-      const asked = request as Methods[Path][0]; // as: what came with this path
+      // Safe because the request was decoded for this path.
+      const asked = request as Methods[Path][0];
       const revision = await run(asked, await call.caller());
       return { header: headerOf(node, revision) };
     });

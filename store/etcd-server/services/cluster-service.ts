@@ -1,4 +1,4 @@
-// etcdserverpb.Cluster over a node. Its headers carry no revision.
+// Implements etcdserverpb.Cluster. Its response headers carry no revision.
 import type { MemberInfo, StoreNode } from '../../member-api.js';
 import { unary, type Served } from '../handler-types.js';
 import type { Member, ResponseHeader } from '../messages.js';

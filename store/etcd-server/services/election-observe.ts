@@ -1,15 +1,16 @@
-// Who leads, over time: the leader there is, each value that he proclaims, then the next one. The line is read as it was when the leader
-// before left, so nothing is missed however slowly somebody listens, unless it was compacted away.
+// Streams an election's history: the current leader, each value that it proclaims, then the next
+// leader. Candidates are read at the revision where the previous leader left, so a slow observer
+// misses nothing unless that revision has been compacted.
 import type { KeyRange, KeyValue, KeyValueStore, Revision } from '../../kv.js';
 import { isForgotten, lineOf } from './lock-queue.js';
 
 export interface Leader {
   readonly kv: KeyValue;
-  /** At which this was so. */
+  /** The revision at which this was the leader's value. */
   readonly revision: Revision;
 }
 
-/** `at`: as of this revision; 0: now. */
+/** Reads the leader at revision `at`, or at the latest revision if `at` is 0. */
 export async function leaderOf(
   store: KeyValueStore,
   line: KeyRange,
@@ -20,14 +21,14 @@ export async function leaderOf(
   return { kv: kvs[0], revision: at === 0 ? revision : at };
 }
 
-/** Ends with the signal. */
+/** Yields each change of the leader or its value until `signal` aborts. */
 export async function* leadersOf(
   store: KeyValueStore,
   name: Uint8Array,
   signal: AbortSignal,
 ): AsyncGenerator<Leader, void> {
   const line = lineOf(name);
-  /** When what was told last was written: it is met again where history is forgotten. */
+  /** The modRevision of the last value yielded. Prevents a duplicate after a compaction. */
   let told: Revision = 0;
   for (let at: Revision = 0; !signal.aborted;) {
     try {

@@ -1,4 +1,5 @@
-// v3electionpb.Election over a node: who is first in line leads (lock-queue.ts). A leadership is known by the revision at which its key was made.
+// Implements v3electionpb.Election. The first candidate in the queue (lock-queue.ts) is the leader,
+// and its key's create revision identifies its leadership.
 import type { StoreNode } from '../../member-api.js';
 import {
   CallError,
@@ -29,7 +30,7 @@ export function electionService(node: StoreNode): readonly Served[] {
     }),
     unary('v3electionpb.Election/Proclaim', async ({ leader, value }, call) => {
       const { key, rev, lease } = known(leader);
-      // Who does not say his lease keeps it.
+      // If the request has no lease, the key keeps its current lease.
       const bound = lease === 0n ? { ignoreLease: true } : { lease };
       const store = await storeOf(call);
       const { succeeded, revision } = await store.txn({
@@ -58,7 +59,7 @@ function known(leader: LeaderKey | undefined): LeaderKey {
   return leader;
 }
 
-/** Goes no faster than the receiver reads. */
+/** Streams leader changes with backpressure. */
 function observe(
   node: StoreNode,
   call: Call,
@@ -82,7 +83,7 @@ function observe(
         out.end(error);
       });
     },
-    // Who observes has nothing more to say.
+    // The client sends only one message, so the stream continues.
     halfClosed: () => undefined,
     drained() {
       resume();

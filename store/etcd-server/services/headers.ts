@@ -1,9 +1,9 @@
-// The header of every answer: who answered, and at which revision.
+// Builds the ResponseHeader that every etcd response carries.
 import type { Revision } from '../../kv.js';
 import type { StoreNode } from '../../member-api.js';
 import type { ResponseHeader } from '../messages.js';
 
-/** `revision`: of the state the answer speaks of; absent: the current one. */
+/** `revision` is the revision that the response reflects. It defaults to the current revision. */
 export function headerOf(node: StoreNode, revision?: Revision): ResponseHeader {
   const header = node.header();
   return {

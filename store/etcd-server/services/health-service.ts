@@ -1,5 +1,5 @@
-// grpc.health.v1: a member that answers serves, as etcd says, with a leader or without: who wants to know more asks
-// /readyz.
+// Implements grpc.health.v1. As in etcd, a running member reports SERVING even without a leader.
+// /readyz has stricter checks.
 import { CallError, statusCode, stream, unary, type Served } from '../handler-types.js';
 import { enums } from '../messages.js';
 import { schema } from '../schema.js';
@@ -12,7 +12,7 @@ export function healthService(): readonly Served[] {
       if (!known.has(service)) throw new CallError(statusCode.notFound, 'unknown service');
       return { status: enums.ServingStatus.SERVING };
     }),
-    // It never changes: the stream stays open and says it once.
+    // The status never changes, so it is sent once and the stream stays open.
     stream('grpc.health.v1.Health/Watch', (_, out) => ({
       message({ service }) {
         const { SERVING, SERVICE_UNKNOWN } = enums.ServingStatus;

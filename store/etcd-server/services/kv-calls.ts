@@ -1,5 +1,5 @@
-// KvCalls: makes what the KV service is asked for and gives the answers. Long ones are counted until they have been read, and are encoded
-// and sent in turns that have room for them. Read next: response-memory-budget.ts.
+// Runs KV requests under two budgets. Large responses count against a memory budget until the
+// client has read them, and against a per-iteration send budget while they are encoded.
 import type { KeyValue, OpResult, Txn, TxnResult } from '../../kv.js';
 import type { NodeStore } from '../../member-api.js';
 import type { Call } from '../handler-types.js';
@@ -14,13 +14,13 @@ export class KvCalls {
   readonly #writes: LongWrites;
   readonly #turn = new SharedTurn();
 
-  /** `bytesMax`: of long answers; each is there twice while gRPC takes it over. */
+  /** `maxBytes` is the memory budget. A response exists twice while gRPC copies it. */
   constructor(bytesMax: number) {
     this.#answers = new LongAnswers(bytesMax);
     this.#writes = new LongWrites(this.#answers);
   }
 
-  /** `build` may be called twice. */
+  /** Builds a response within the budgets. `build` may be called twice. */
   give<Answer>(call: Call, build: (size: AnswerSize) => Promise<Answer>): Promise<Answer> {
     return this.#answers.give(call, async (size) => {
       const answer = await build(size);
@@ -77,7 +77,7 @@ function bytesIn(kvs: readonly KeyValue[]): number {
   return bytes;
 }
 
-/** More is encoded in many turns. */
+/** Larger responses are encoded across several event-loop iterations. */
 const oneTurnBytes = 2 ** 20;
-/** A thousand short ones are long as well. */
+/** The cost charged per key-value, so that a thousand small ones count as a large response. */
 const bytesOfNumbers = 1024;

@@ -1,5 +1,6 @@
-// From the messages of the KV service to the store's own queries and transactions. What makes no sense (an unknown enum
-// value, an op without a variant) is handed on as such: the store's checks find it, in etcd's order.
+// Converts KV protobuf requests to store queries and transactions. Invalid input, such as an
+// unknown enum value or an empty op, is passed on, so that the store reports errors in the same
+// order as etcd.
 import { StoreError } from '../../errors.js';
 import type {
   Compare,
@@ -40,7 +41,7 @@ type Sort = NonNullable<RangeQuery['sort']>;
 function sortOf({ sort_target, sort_order }: wire.RangeRequest): Sort {
   const target = sortTargets[sort_target] ?? 'unknown';
   const order = sortOrders[sort_order] ?? 'unknown';
-  return { target, order } as Sort; // as: 'unknown' is refused by the store's check
+  return { target, order } as Sort; // Safe because the store's validation rejects 'unknown'.
 }
 
 export function putOpOf(request: wire.PutRequest): PutOp {
@@ -63,16 +64,19 @@ export function deleteOpOf(request: wire.DeleteRangeRequest): DeleteOp {
   };
 }
 
-/** With all that are nested in it. etcd limits each level alone, and a message has room for a hundred thousand. */
+/**
+ * The limit on all ops, including nested ones. etcd limits only each level, and one message can
+ * hold about 100,000 ops.
+ */
 const allOpsMax = 2_000;
 
-/** Throws StoreError. `opsMax`: of one level; the store itself counts exactly. */
+/** Throws StoreError `too-many-ops`. The store enforces the exact per-level limit, `maxOps`. */
 export function txnOf(request: wire.TxnRequest, opsMax: number): Txn {
   if (opsIn(request) > Math.max(allOpsMax, 3 * opsMax)) throw new StoreError('too-many-ops');
   return anyTxnOf(request);
 }
 
-/** Comparisons, too. */
+/** Counts ops and comparisons, including nested ones. */
 function opsIn({ compare, success, failure }: wire.TxnRequest): number {
   let count = compare.length + success.length + failure.length;
   for (const ops of [success, failure])
@@ -93,13 +97,14 @@ function opOf(op: wire.RequestOp): Op {
   if (op.request_put) return putOpOf(op.request_put);
   if (op.request_delete_range) return deleteOpOf(op.request_delete_range);
   if (op.request_txn) return { type: 'txn', txn: anyTxnOf(op.request_txn) };
-  return { type: 'none' } as unknown as Op; // as: refused by the store's check ('key-not-found')
+  // Safe because the store's validation rejects it with `key-not-found`.
+  return { type: 'none' } as unknown as Op;
 }
 
 function compareOf(compare: wire.Compare): Compare {
   const range = keyRangeOf(compare.key, compare.range_end);
   const result = compareResults[compare.result];
-  // A comparison it does not know holds in etcd; but a value must be there to be compared.
+  // In etcd, an unknown operator evaluates to true, but a value comparison needs the key to exist.
   if (result === undefined)
     return {
       ...range,
@@ -123,7 +128,7 @@ function compareOf(compare: wire.Compare): Compare {
   }
 }
 
-/** Of an unknown target etcd compares nothing with nothing: the two are equal. */
+/** etcd treats both sides of a comparison with an unknown target as equal. */
 function unknownTarget(range: KeyRange, result: CompareResult): Compare {
   const holds = result === 'equal';
   return { ...range, result: holds ? 'greater' : 'less', target: 'version', number: -1 };

@@ -1,4 +1,4 @@
-// From the store's results to the messages of the KV service.
+// Converts store results to KV protobuf responses.
 import type { KeyValue, OpResult, RangeResult, Revision, TxnResult } from '../../kv.js';
 import type { Partially } from '../codec.js';
 import type * as wire from '../messages.js';
@@ -42,7 +42,9 @@ export function txnResponseOf(header: Header, result: TxnResult): Partially<wire
   return txnPart(header, result, wrote);
 }
 
-/** `before`: the revision as the ops so far leave it; the first one that writes makes it the txn's own. */
+/**
+ * `before` is the revision after the ops so far. The first write advances it to the txn's revision.
+ */
 interface Progress {
   before: Revision;
 }
@@ -62,7 +64,7 @@ function txnPart(
   };
 }
 
-/** Answers inside a txn carry a revision and no more, nested txns nothing at all. */
+/** Headers inside a txn contain only a revision. The header of a nested txn is empty. */
 function responseOpOf(result: OpResult, progress: Progress): Partially<wire.ResponseOp> {
   const header = { revision: progress.before };
   switch (result.type) {

@@ -1,4 +1,4 @@
-// etcdserverpb.KV over a node: range, put, delete, txn, compact. A put or a delete is a transaction of one op.
+// Implements etcdserverpb.KV. A put or a delete runs as a single-op transaction.
 import assert from 'node:assert/strict';
 import { StoreError } from '../../errors.js';
 import type { Op, OpResult, Txn, TxnResult } from '../../kv.js';
@@ -63,6 +63,7 @@ function onlyResult<Type extends 'put' | 'delete'>(
   { responses: [result] }: TxnResult,
   type: Type,
 ): OpResult & { type: Type } {
-  assert(result?.type === type, 'the result of the op that was asked for');
-  return result as OpResult & { type: Type }; // as: just checked; beyond narrowing
+  assert(result?.type === type, 'the result type must match the op type');
+  // Safe because of the assertion above, which cannot narrow a generic type.
+  return result as OpResult & { type: Type };
 }

@@ -1,16 +1,22 @@
-// LongWrites: a write is made only once, so that whether it will give back much is asked before, by reading what it would read. Of those that
-// give back a few keys a few are made without that: nearly all do, and hardly one finds long values.
+// Estimates a write's response size before applying it, because a write cannot be rerun when the
+// memory budget is exhausted. The estimate performs the transaction's reads in advance. A limited
+// number of writes that return few keys, which is the common case, skip it.
 import { StoreError } from '../../errors.js';
 import type { KeyValue, Op, RangeOp, Txn, TxnResult } from '../../kv.js';
 import type { NodeStore } from '../../member-api.js';
-import { longBytes, overheadBytes, type AnswerSize, type LongAnswers } from './response-memory-budget.js';
+import {
+  longBytes,
+  overheadBytes,
+  type AnswerSize,
+  type LongAnswers,
+} from './response-memory-budget.js';
 
-/** No more than these may come back: it is not worth a question. */
+/** A write that returns at most this many keys may skip the precheck. */
 const fewKeys = 4;
-/** Of writes that were not asked about: each may be as long as a request, some megabytes. */
+/** Bounds the keys of unchecked writes in flight. Each value can be several megabytes. */
 const unaskedKeysMax = 64;
 
-/** Ends the reading: that is enough to know. */
+/** Stops the precheck once the response is known to be large. */
 class Enough extends Error {}
 
 export class LongWrites {
@@ -21,7 +27,7 @@ export class LongWrites {
     this.#answers = answers;
   }
 
-  /** Throws what AnswerSize.beginOnce throws, before anything is written. */
+  /** Applies the transaction. Budget errors are thrown before anything is written. */
   async make(store: NodeStore, txn: Txn, size: AnswerSize): Promise<TxnResult> {
     if (size.isOnce) return store.txn(txn);
     const keys = keysOf({ type: 'txn', txn });
@@ -39,11 +45,12 @@ export class LongWrites {
   }
 }
 
-/** As of now: keys may be written until the write is made. */
+/** This is an estimate, because keys can change before the write is applied. */
 async function givesMuch(store: NodeStore, txn: Txn): Promise<boolean> {
   const { compare } = txn;
   const [success, failure] = [readsIn(txn.success), readsIn(txn.failure)];
-  // A transaction reads what it has written itself, as often as it likes. Only one of the two is made: most write in one, read in the other.
+  // A txn can read its own writes repeatedly. Each branch is checked separately, because only one
+  // runs, and most txns write in one branch and read in the other.
   if (writtenBytes(txn.success) * success.length > longBytes) return true;
   if (writtenBytes(txn.failure) * failure.length > longBytes) return true;
   let bytes = 0;
@@ -55,13 +62,13 @@ async function givesMuch(store: NodeStore, txn: Txn): Promise<boolean> {
     await store.txn({ compare, success, failure }, count);
     return false;
   } catch (error) {
-    // What is wrong with it the write itself will say.
+    // The write itself will report any StoreError.
     if (error instanceof Enough || error instanceof StoreError) return true;
     throw error;
   }
 }
 
-/** At most, of those that come back. */
+/** An upper bound on the number of keys that an op returns. */
 function keysOf(op: Op): number {
   if (op.type === 'txn') return Math.max(keysIn(op.txn.success), keysIn(op.txn.failure));
   if (op.type === 'range' ? op.countOnly === true : op.prevKv !== true) return 0;
@@ -85,7 +92,7 @@ function writtenBytes(ops: readonly Op[]): number {
   return bytes;
 }
 
-/** What they read, nested ones too: into one array, since each level that copies those below it costs as much again. */
+/** Collects the reads of all nesting levels into one array, to avoid copying at every level. */
 function readsIn(ops: readonly Op[], reads: RangeOp[] = []): readonly RangeOp[] {
   for (const op of ops) {
     if (op.type === 'txn') {
@@ -96,7 +103,7 @@ function readsIn(ops: readonly Op[], reads: RangeOp[] = []): readonly RangeOp[] 
   return reads;
 }
 
-/** From this member's state and in any order: to sort, all of it would be read first. */
+/** The read is serializable and unsorted, because sorting would load the whole range first. */
 function readOf(op: Exclude<Op, { type: 'txn' }>): RangeOp {
   if (op.type === 'range') {
     const { sort, limit = 0, ...range } = op;

@@ -1,4 +1,4 @@
-// etcdserverpb.Lease over a node.
+// Implements etcdserverpb.Lease.
 import { StoreError } from '../../errors.js';
 import type { StoreNode } from '../../member-api.js';
 import { stream, unary, type Call, type Outgoing, type Served } from '../handler-types.js';
@@ -43,14 +43,14 @@ export function leaseService(node: StoreNode): readonly Served[] {
   ];
 }
 
-/** One answer a request; a lease that is gone is not an error but has no time left. */
+/** Sends one response per request. A missing lease is reported as a TTL of 0, not as an error. */
 async function keepAlive(
   node: StoreNode,
   { ID }: LeaseKeepAliveRequest,
   call: Call,
   out: Outgoing<LeaseKeepAliveResponse>,
 ): Promise<void> {
-  // The header is from before the renewal, as etcd's.
+  // As in etcd, the header is taken before the renewal.
   const header = headerOf(node);
   try {
     const lease = await node.storeFor(await call.caller()).keepLeaseAlive(ID);

@@ -1,6 +1,6 @@
-// Who stands in line under a name. Each place is a key NAME/LEASE, the oldest key has what all of them want: a lock, a leadership. Clients
-// that lock and elect with keys of their own stand in the same line. Who waits watches the place ahead of his alone, so that one who leaves
-// wakes one other.
+// The wait queue behind locks and elections. Each entry is a key NAME/LEASE, and the oldest key
+// holds the lock or the leadership. Clients that implement the recipe with their own keys share the
+// queue. Each waiter watches only its predecessor, so a release wakes one waiter.
 import { StoreError } from '../../errors.js';
 import {
   prefixEnd,
@@ -16,18 +16,20 @@ import { CallError, statusCode } from '../handler-types.js';
 export interface Place {
   readonly key: Uint8Array;
   readonly lease: bigint;
-  /** At which the key was made: a later place of the same lease has another one. */
+  /** The key's create revision, which distinguishes it from a later entry with the same lease. */
   readonly since: Revision;
 }
 
 export interface Wish {
   readonly name: Uint8Array;
-  /** 0n: a new one. */
+  /** 0n grants a new lease. */
   readonly lease: bigint;
   readonly value: Uint8Array;
 }
 
-/** Holds while the key is that of this place. 0: there is none. */
+/**
+ * A comparison that holds if the key was created at this revision. 0 means that it does not exist.
+ */
 export const madeAt = (key: Uint8Array, since: Revision): Compare => ({
   target: 'create',
   result: 'equal',
@@ -35,18 +37,19 @@ export const madeAt = (key: Uint8Array, since: Revision): Compare => ({
   number: since,
 });
 
-/** Of a lease that nobody has asked for, and nobody renews. */
+/** The TTL of the lease that is granted when the request has none. It is never renewed. */
 const leaseSeconds = 60;
 
-/** All places under a name. */
+/** The key range of all entries under a name. */
 export function lineOf(name: Uint8Array): KeyRange {
   const key = Buffer.concat([name, Buffer.from('/')]);
   return { key, end: prefixEnd(key) };
 }
 
 /**
- * Resolves with the place once it is the first; undefined: it went while its owner waited, with its lease or by somebody's hand. Who
- * gives up, or cannot wait any longer, is out of the line when this rejects.
+ * Joins the queue and resolves when the entry is first. Resolves to undefined if the entry was
+ * deleted or its lease expired while it waited. On cancellation or error, it removes the entry
+ * before rejecting.
  */
 export async function standInLine(
   store: KeyValueStore,
@@ -59,13 +62,13 @@ export async function standInLine(
     if (signal.aborted) throw new CallError(statusCode.cancelled, 'context canceled');
     return isHeld ? place : undefined;
   } catch (error) {
-    // Where this fails, too, the lease ends the place.
+    // If this also fails, the lease expiry removes the entry.
     await leave(store, place).catch(() => undefined);
     throw error;
   }
 }
 
-/** Whoever has a place already keeps it, with the new value. */
+/** If the lease already has an entry, that entry keeps its position and gets the new value. */
 async function takePlace(store: KeyValueStore, { name, lease, value }: Wish): Promise<Place> {
   const id = lease === 0n ? (await store.grantLease(leaseSeconds)).id : lease;
   const key = Buffer.concat([name, Buffer.from(`/${id.toString(16)}`)]);
@@ -84,7 +87,7 @@ async function takePlace(store: KeyValueStore, { name, lease, value }: Wish): Pr
   return { key, lease: id, since: succeeded ? revision : (before ?? revision) };
 }
 
-/** False: the place has gone. Ends with the signal, too. */
+/** Returns false if the entry was deleted or `signal` aborted. */
 async function untilFirst(
   store: KeyValueStore,
   line: KeyRange,
@@ -113,7 +116,10 @@ async function untilFirst(
   return false;
 }
 
-/** Of a key that is there at `revision`. May end before: when that revision is forgotten, it is for the caller to look again. */
+/**
+ * Waits for the deletion of a key that exists at `revision`. It returns early if that revision is
+ * compacted, so the caller must check again.
+ */
 async function untilGone(
   store: KeyValueStore,
   key: Uint8Array,
@@ -131,7 +137,7 @@ async function untilGone(
 export const isForgotten = (error: unknown): boolean =>
   error instanceof StoreError && error.code === 'compacted';
 
-/** Resolves with the store's revision. A place that is over already, or a later one of the same key, stays as it is. */
+/** Deletes the entry, unless the key has been recreated. Resolves to the store's revision. */
 export async function leave(
   store: KeyValueStore,
   { key, since }: Pick<Place, 'key' | 'since'>,

@@ -1,4 +1,4 @@
-// v3lockpb.Lock over a node: who is first in line has the lock (lock-queue.ts).
+// Implements v3lockpb.Lock. The first entry in the queue (lock-queue.ts) holds the lock.
 import type { StoreNode } from '../../member-api.js';
 import { CallError, statusCode, unary, type Served } from '../handler-types.js';
 import { headerOf } from './headers.js';

@@ -1,4 +1,4 @@
-// etcdserverpb.Maintenance over a node.
+// Implements etcdserverpb.Maintenance.
 import type { Caller, NodeAlarm, StoreNode } from '../../member-api.js';
 import { CallError, statusCode, stream, unary, type Call, type Served } from '../handler-types.js';
 import { enums } from '../messages.js';
@@ -15,7 +15,7 @@ export function maintenanceService(node: StoreNode): readonly Served[] {
 function condition(node: StoreNode): readonly Served[] {
   const { maintenance } = node;
   const hashes = new LongAnswers(hashBytes);
-  /** One at a time: each reads all that there is. */
+  /** Runs one hash at a time, because each reads the whole database. */
   const hashed = async <T>(call: Call, hash: (caller: Caller) => Promise<T>): Promise<T> => {
     const caller = await call.caller();
     return hashes.give(call, async (size) => {
@@ -81,13 +81,13 @@ function upkeep(node: StoreNode): readonly Served[] {
     stream('etcdserverpb.Maintenance/Snapshot', (call, out) =>
       snapshotStream(node, snapshots, call, out),
     ),
-    // async: a refusal is a rejected promise, like any other handler's
+    // The handler is async so that its error becomes a rejection, as with other handlers.
     // eslint-disable-next-line @typescript-eslint/require-await
     unary('etcdserverpb.Maintenance/Downgrade', async (request) => downgrade(request)),
   ];
 }
 
-/** All the room there is for them. */
+/** Each hash reserves the whole budget, which serializes them. */
 const hashBytes = 2 ** 20;
 
 async function alarmsOf(
@@ -104,7 +104,7 @@ async function alarmsOf(
         (memberID === 0n || each.memberId === memberID),
     );
   }
-  // Nothing can raise or clear an alarm that has no name.
+  // An unknown alarm type cannot be activated or deactivated.
   if (name === undefined) return [];
   if (action === enums.AlarmAction.ACTIVATE)
     return maintenance.activateAlarm({ memberId: memberID, alarm: name }, caller);
@@ -126,14 +126,14 @@ function alarmMemberOf({ memberId, alarm }: NodeAlarm): AlarmMember {
   return { memberID: memberId, alarm: alarmNumbers[alarm] };
 }
 
-/** There is no release below this one to go back to: a target is checked as etcd checks it, and none is accepted. */
+/** Validates the target version as etcd does, then rejects it. Downgrades are not supported. */
 function downgrade({ action, version }: DowngradeRequest): never {
   const { invalidArgument, unknown } = statusCode;
   if (action === enums.DowngradeAction.CANCEL)
     throw new CallError(9, 'etcdserver: no inflight downgrade job');
   if (action !== enums.DowngradeAction.VALIDATE && action !== enums.DowngradeAction.ENABLE)
     throw new CallError(unknown, `etcdserver: unknown downgrade action`);
-  // A release, or with its patch a version: only the first two numbers count.
+  // Accepts major.minor with an optional patch, which is ignored.
   if (!/^\d+\.\d+(\.\d+([-+].*)?)?$/.test(version))
     throw new CallError(invalidArgument, 'etcdserver: wrong downgrade target version format');
   const [major, minor] = clusterVersion.split('.').map(Number);

@@ -1,6 +1,6 @@
-// RangeAnswer: an answer to a range, whose key-values come in slices, each encoded in its own turn of the event loop. gRPC cannot cut the
-// one message they make, but nothing of them is kept besides its bytes. (Protobuf: the encodings of two parts of a message,
-// one behind the other, are the encoding of both.)
+// Builds a RangeResponse from slices of key-values, encoding each slice as it arrives. gRPC needs a
+// single message, but only the encoded bytes are retained. Protobuf allows this because
+// concatenated encodings of a message are merged.
 import type { KeyValue } from '../../kv.js';
 import { messageType, type Partially } from '../codec.js';
 import { joinLong } from '../chunked-encoder.js';
@@ -12,7 +12,7 @@ const rangeResponse = messageType('etcdserverpb.RangeResponse');
 
 export class RangeAnswer {
   readonly #size: AnswerSize;
-  /** Of the first slice; for nearly every answer it is the only one. */
+  /** The first slice. It stays unencoded because most responses have only one. */
   #first: readonly KeyValue[] = [];
   readonly #parts: Buffer[] = [];
 
@@ -20,7 +20,7 @@ export class RangeAnswer {
     this.#size = size;
   }
 
-  /** Throws what `size` ends it with. */
+  /** Adds a slice. Throws if the reservation cannot grow. */
   take(kvs: readonly KeyValue[]): void {
     this.#size.add(kvs);
     if (this.#first.length === 0) {
@@ -31,7 +31,7 @@ export class RangeAnswer {
     this.#add(kvs);
   }
 
-  /** All but the key-values. */
+  /** `rest` holds all fields except the key-values. */
   async finish(
     rest: Partially<wire.RangeResponse>,
   ): Promise<Partially<wire.RangeResponse> | Buffer> {

@@ -1,38 +1,45 @@
-// LongAnswers: counts the bytes of long answers while they are built and until their clients have read them. When there is no room left
-// a call waits for it in line, with nothing of its answer in memory, and begins anew.
+// Bounds the memory of large responses, from the time that they are built until the client has read
+// them. When the budget is exhausted, a call discards its partial response, waits in a queue and
+// starts again.
 import { StoreError } from '../../errors.js';
 import type { KeyValue, TxnResult } from '../../kv.js';
 import { CallError, statusCode, type Call } from '../handler-types.js';
 
-/** Shorter answers are not counted. */
+/** Smaller responses are not counted. */
 export const longBytes = 64 * 1024;
-/** Of a key-value: its numbers. */
+/** The size of a key-value's numeric fields. */
 export const overheadBytes = 32;
 const waitingMax = 10_000;
-/** etcd's limit of what it sends, which is that of gRPC in Go. */
+/** etcd's maximum response size, which is the limit of grpc-go. */
 const answerBytesMax = 2 ** 31 - 1;
 
-/** Answers at a time that are not to be built anew (beginOnce): each may go beyond the room. */
+/**
+ * The number of concurrent non-restartable responses (see beginOnce). Each may exceed the budget.
+ */
 const onceMax = 4;
 
-/** Ends the building of an answer that has to wait. */
+/** Aborts the building of a response that must wait for memory. */
 class NoRoom extends Error {}
 
 export class LongAnswers {
   readonly #bytesMax: number;
   #bytes = 0;
-  /** The oldest first. */
+  /** The responses being built, oldest first. */
   readonly #building = new Set<AnswerSize>();
-  /** Of these, those that are not to be built anew. */
+  /** The subset of `#building` that cannot be restarted. */
   readonly #once = new Set<AnswerSize>();
   readonly #waiting = new Map<AnswerSize, () => void>();
 
-  /** One answer may go beyond `bytesMax`: nobody knows how long it gets. */
+  /** One response may exceed `maxBytes`, because its size is not known in advance. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 
-  /** `build` says what it keeps, and may be called twice, but see beginOnce(). Errors: 'too-many-requests', CallError, its own. */
+  /**
+   * Runs `build`, which records its memory use in the reservation. It may run twice unless it calls
+   * beginOnce.
+   * @throws StoreError `too-many-requests`, a CallError, or the error of `build`.
+   */
   async give<T>(call: Call, build: (size: AnswerSize) => Promise<T>): Promise<T> {
     const first = new AnswerSize(this, call);
     try {
@@ -57,7 +64,10 @@ export class LongAnswers {
     }
   }
 
-  /** Throws NoRoom, for all but the oldest of those being built, and those that are made once: they always get done. */
+  /**
+   * Reserves bytes or throws BudgetExhausted. The oldest response and non-restartable responses
+   * always succeed, which guarantees progress.
+   */
   take(size: AnswerSize, bytes: number): void {
     if (!size.isOnce) this.#checkRoom(size);
     this.#bytes += bytes;
@@ -72,7 +82,7 @@ export class LongAnswers {
     if (this.#isFull && size !== oldest) throw new NoRoom();
   }
 
-  /** Throws NoRoom. */
+  /** Admits a non-restartable response or throws BudgetExhausted. */
   beginOnce(size: AnswerSize): void {
     if (this.#building.has(size)) return;
     if (this.#waiting.size > 0 || !this.#hasRoomFor(size)) throw new NoRoom();
@@ -84,7 +94,7 @@ export class LongAnswers {
     this.#next();
   }
 
-  /** Half of the room is taken. */
+  /** True if at least half of the budget is in use. */
   get isCrowded(): boolean {
     return this.#bytes * 2 >= this.#bytesMax;
   }
@@ -134,7 +144,7 @@ export class LongAnswers {
   }
 }
 
-/** How much is kept of one answer. */
+/** The memory that one response holds. */
 export class AnswerSize {
   readonly #all: LongAnswers;
   readonly #call: Call;
@@ -152,28 +162,28 @@ export class AnswerSize {
     return this.#bytes;
   }
 
-  /** Throws CallError: nobody waits for the answer any more. */
+  /** Throws a CallError if the call has been canceled. */
   check(): void {
     if (this.#call.isOver) throw cancelled();
   }
 
   /**
-   * Before something is done that must not be done twice: from here on the building does not begin anew. `isLong`: as far as one can
-   * know; a short one waits for nobody.
+   * Marks the response as non-restartable. Call it before a side effect. `isLarge` is an estimate,
+   * and a small response never waits.
    */
   beginOnce(isLong: boolean): void {
     this.isOnce = true;
     if (isLong) this.#all.beginOnce(this);
   }
 
-  /** Throws what ends the building: no room, too large, or nobody waits for it any more. */
+  /** Throws if the budget is exhausted, the response is too large or the call has been canceled. */
   add(kvs: readonly KeyValue[]): void {
     let bytes = 0;
     for (const { key, value } of kvs) bytes += key.length + value.length + overheadBytes;
     this.addBytes(bytes);
   }
 
-  /** As add(). */
+  /** Throws under the same conditions as `add`. */
   addBytes(bytes: number): void {
     const before = this.#bytes;
     if (before + bytes < longBytes) {

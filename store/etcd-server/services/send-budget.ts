@@ -1,5 +1,6 @@
-// SharedTurn: what many answers together send in one turn of the event loop. Hundreds of watches that begin in the past at one time would
-// each read and encode a megabyte before anybody else is served, and hundreds of transactions that give back a few long values as well.
+// Limits the bytes that all responses together encode in one event-loop iteration. Without it,
+// hundreds of watches that replay history, or of transactions with large results, could each encode
+// a megabyte before any other request is served.
 import { setImmediate } from 'node:timers';
 
 const bytesMax = 2 * 2 ** 20;
@@ -11,10 +12,10 @@ interface Waiting {
 
 export class SharedTurn {
   #usedBytes = 0;
-  /** The oldest first. */
+  /** In FIFO order. */
   readonly #waiting: Waiting[] = [];
 
-  /** The rest belongs into the next turns. */
+  /** True if further work must wait for a later iteration. */
   get isFull(): boolean {
     return this.#usedBytes >= bytesMax;
   }
@@ -28,7 +29,10 @@ export class SharedTurn {
     this.#usedBytes += bytes;
   }
 
-  /** Uses a turn that is not full yet: this one, if nobody waits for the next. Undefined: this one. */
+  /**
+   * Reserves bytes. Returns undefined if they fit into this iteration, or else a promise to wait
+   * for.
+   */
   wait(bytes: number): Promise<void> | undefined {
     if (!this.isFull && this.#waiting.length === 0) {
       this.use(bytes);

@@ -1,5 +1,5 @@
-// Maintenance.Snapshot: a backup in pieces of 32 KiB, each saying how much is still to come, and the SHA-256 of it all
-// as the last. Goes no faster than the receiver reads.
+// Implements Maintenance.Snapshot. It streams the backup in 32 KiB chunks with backpressure,
+// followed by its SHA-256.
 import { createHash } from 'node:crypto';
 import type { NodeSnapshot, StoreNode } from '../../member-api.js';
 import type { Call, Incoming, Outgoing } from '../handler-types.js';
@@ -8,9 +8,12 @@ import { storageVersion } from '../version.js';
 import type { LongAnswers } from './response-memory-budget.js';
 
 const blobBytes = 32 * 1024;
-/** What one takes of the room for them: more than it has in memory, since the file keeps its old pages for it as well. */
+/**
+ * The budget charged per snapshot. It exceeds the actual memory use, because a snapshot also pins
+ * old pages in the database file.
+ */
 const snapshotBytes = 16 * 2 ** 20;
-/** As many at once; the next ones wait. */
+/** Allows four concurrent snapshots. Further requests wait. */
 export const snapshotsBytesMax = 4 * snapshotBytes;
 
 export function snapshotStream(
@@ -61,7 +64,7 @@ export function snapshotStream(
   };
 }
 
-/** The same bytes in pieces of one size, the last one shorter. */
+/** Re-chunks the bytes into blobs of a fixed size. The last may be shorter. */
 async function* inBlobs(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let rest: Uint8Array = new Uint8Array(0);
   for await (const chunk of chunks) {

@@ -1,5 +1,5 @@
-// The bytes of watch answers. An event is the same for everyone who watches it, so its bytes are made once and kept for
-// the moment of the fan-out; a whole answer, too, is shared by all streams that get the very same.
+// Encodes watch responses. Each event is encoded once and cached during the fan-out, and streams
+// that get an identical response share its bytes.
 import type { WatchEvent } from '../../kv.js';
 import { messageType } from '../codec.js';
 import { enums, type ResponseHeader } from '../messages.js';
@@ -9,12 +9,12 @@ import { keyValueOf } from './kv-responses.js';
 const eventMessage = messageType('mvccpb.Event');
 const headerMessage = messageType('etcdserverpb.ResponseHeader');
 
-/** Tags of WatchResponse: field number << 3 | wire type. */
+/** WatchResponse tags (field number << 3 | wire type). */
 const tags = { header: 0x0a, watchId: 0x10, fragment: 0x38, events: 0x5a } as const;
-/** Kept events: enough for what is on its way to slow and fast streams at one time. */
+/** The event cache is large enough to span slow and fast streams at the same time. */
 const keptEventsMax = 1_000;
 const keptBytesMax = 4 * 2 ** 20;
-/** What is encoded in one turn of the event loop: a few milliseconds of work. */
+/** The number of events encoded per event-loop iteration, a few milliseconds of work. */
 export const eventsPerStep = 2_000;
 const stepBytesMax = 8 * 2 ** 20;
 
@@ -32,7 +32,7 @@ export class WatchMessages {
   #lastHeader: { readonly of: ResponseHeader; readonly bytes: Buffer } | undefined;
   #lastAnswer: Answer | undefined;
 
-  /** Of an event with its place in the answer: tag and length in front. */
+  /** Returns an event encoded as a WatchResponse field, including its tag and length. */
   event(event: WatchEvent): Buffer {
     const known = this.#events.get(event);
     if (known) return known;
@@ -68,8 +68,8 @@ export class WatchMessages {
   }
 
   /**
-   * As answer() or, with `fragmentBytesMax`, as fragments(), for more events than one turn may encode: each step does some
-   * of the work, and gives a message where one is finished.
+   * The incremental form of `response`, or of `fragments` if `maxFragmentBytes` is set. Each step
+   * does a bounded amount of work and yields a message when one is complete.
    */
   *inSteps(
     header: ResponseHeader,
@@ -98,7 +98,7 @@ export class WatchMessages {
       partsBytes += bytes.length;
       stepBytes += bytes.length;
       if (index % eventsPerStep !== eventsPerStep - 1 && stepBytes < stepBytesMax) continue;
-      // One buffer a step: a thousand times fewer to join at the end.
+      // Concatenating once per step leaves about a thousand times fewer buffers to join at the end.
       parts = [...parts.slice(0, stepFrom), Buffer.concat(parts.slice(stepFrom))];
       stepFrom = parts.length;
       stepBytes = 0;
@@ -108,7 +108,7 @@ export class WatchMessages {
     return undefined;
   }
 
-  /** In as many answers as it takes to keep each below `bytesMax`, as far as single events allow. */
+  /** Splits the events into responses of at most `maxBytes`, unless a single event is larger. */
   fragments(
     header: ResponseHeader,
     watchId: bigint,
@@ -172,7 +172,7 @@ export class WatchMessages {
   }
 }
 
-/** What header, id and flag of an answer may take. */
+/** An upper bound on the size of a response's header, watch ID and fragment flag. */
 const headBytesMax = 64;
 
 function isSame(a: readonly WatchEvent[], b: readonly WatchEvent[]): boolean {

@@ -1,4 +1,4 @@
-// What a client asks for with a watch, as the store takes it.
+// Validates a WatchCreateRequest and converts it to a store query.
 import { StoreError } from '../../errors.js';
 import { unbounded, type WatchQuery } from '../../kv.js';
 import type { WatchCreateRequest } from '../messages.js';
@@ -7,7 +7,7 @@ import { keyRangeOf } from './kv-requests.js';
 const filterNoPut = 0;
 const filterNoDelete = 1;
 
-/** Why a request makes no watch. */
+/** Returns the cancel reason if the request is invalid. */
 export function refusalOf(
   { key, range_end, start_revision, watch_id }: WatchCreateRequest,
   isTaken: (id: bigint) => boolean,
@@ -25,7 +25,7 @@ export function refusalOf(
 export function queryOf(request: WatchCreateRequest): WatchQuery {
   const { key, range_end, start_revision, filters, prev_kv } = request;
   return {
-    // An empty key stands for the first one there can be.
+    // An empty key means the smallest possible key.
     ...keyRangeOf(key.length === 0 ? unbounded : key, range_end),
     startRevision: start_revision,
     prevKv: prev_kv,

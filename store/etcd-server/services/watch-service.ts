@@ -1,4 +1,4 @@
-// etcdserverpb.Watch over a node: one WatchStream a call.
+// Implements etcdserverpb.Watch with one WatchStream per call.
 import type { StoreNode } from '../../member-api.js';
 import { stream, type Served } from '../handler-types.js';
 import { SharedTurn } from './send-budget.js';

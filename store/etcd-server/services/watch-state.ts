@@ -1,4 +1,4 @@
-// One watch of a Watch call, as watch-stream.ts follows it in the store.
+// The state of one watch on a Watch stream.
 import type { WatchBatch } from '../../kv.js';
 import type { NodeWatch } from '../../member-api.js';
 
@@ -9,19 +9,25 @@ export interface Followed {
   readonly startRevision: number;
   readonly wantsProgress: boolean;
   readonly mayFragment: boolean;
-  /** Since the last tick of the progress timer. */
+  /** Whether anything was sent since the last tick of the progress timer. */
   hasSent: boolean;
-  /** What is left of an answer too long for one turn; nothing else of this watch may go out before it. */
+  /**
+   * The remaining steps of a large response. Nothing else may be sent for this watch before them.
+   */
   rest?: Iterator<Buffer | undefined, undefined> | undefined;
-  /** The store has ended the watch; the client is told once the events before that are out. */
+  /**
+   * Set when the store ends the watch. The client is notified after the earlier events are sent.
+   */
   end?: { readonly error: unknown } | undefined;
 }
 
-/** Revisions of one watch that wait together go out together, up to this much. */
+/** Pending revisions of a watch are combined into one response, up to these limits. */
 const answerBytesMax = 2 ** 20;
 const answerRevisionsMax = 1_000;
 
-/** Revisions that wait together, up to a limit, and what ended the watch behind them. */
+/**
+ * Takes pending revisions up to the limits, and the error that ended the watch after them, if any.
+ */
 export function takeFrom({ watch, mayFragment }: Followed): {
   readonly batches: readonly WatchBatch[];
   readonly end?: Followed['end'];
@@ -42,7 +48,7 @@ export function takeFrom({ watch, mayFragment }: Followed): {
   return { batches };
 }
 
-/** Everything up to `revision` has been written. */
+/** Reports whether all events up to `revision` have been sent. */
 export function isCaughtUp({ watch, startRevision, rest }: Followed, revision: number): boolean {
   return rest === undefined && startRevision <= revision && (watch.takenTo ?? -1) >= revision;
 }

@@ -1,7 +1,7 @@
-// One Watch call: many watches over one stream. Each is followed in the store; what it has at hand is taken and written
-// only while the receiver keeps up. A slow one costs the store's bounded queue per watch, then nothing: the watch goes
-// back to reading history. Progress is told only when nothing is left to take, after everything that was (never ahead of
-// an event). Events of a watch are in order and no event follows its cancellation.
+// Serves one Watch call, which multiplexes many watches. Events are taken from the store only while
+// the client keeps up. A slow client costs one bounded queue per watch, after which the watch falls
+// back to reading history. Progress never overtakes an event, events of a watch are in order, and
+// no event follows its cancellation.
 import { setImmediate } from 'node:timers';
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
@@ -18,23 +18,23 @@ import { queryOf, refusalOf } from './watch-requests.js';
 
 export interface WatchOptions {
   readonly clock: Clock;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
   readonly metrics: EtcdMetrics;
-  /** How often a watch that asked for it, and got nothing meanwhile, is told the revision. */
+  /** The interval of progress notifications to idle watches that requested them. */
   readonly progressIntervalMs: number;
-  /** A watch that allows fragments gets answers no bigger than this. */
+  /** The maximum response size for a watch that allows fragments. */
   readonly maxRequestBytes: number;
 }
 
-/** What all streams share. */
+/** The state that all watch streams share. */
 export interface WatchContext extends WatchOptions {
   readonly node: StoreNode;
   readonly messages: WatchMessages;
   readonly turn: SharedTurn;
 }
 
-/** So many answers in one turn, then others have theirs. */
+/** The number of responses sent before yielding to the event loop. */
 const answersPerTurn = 64;
 const noId = -1n;
 export class WatchStream implements Incoming<WatchRequest> {
@@ -42,7 +42,7 @@ export class WatchStream implements Incoming<WatchRequest> {
   readonly #call: Call;
   readonly #out: Outgoing<WatchResponse>;
   readonly #watches = new Map<bigint, Followed>();
-  /** Those that may have something to take. */
+  /** Watches that may have pending events. */
   readonly #ready = new Set<Followed>();
   #nextId = 0n;
   #isBlocked = false;
@@ -64,7 +64,7 @@ export class WatchStream implements Incoming<WatchRequest> {
     else if (request.progress_request) this.#tellProgress();
   }
 
-  /** Events go on: etcd does not take the end of the requests for the end of the watches. */
+  /** As in etcd, watches continue after the client half-closes the stream. */
   halfClosed(): void {
     return;
   }
@@ -153,7 +153,7 @@ export class WatchStream implements Incoming<WatchRequest> {
     followed.stop.abort();
   }
 
-  /** Not in the turn that publishes: a burst of revisions is written at once. */
+  /** Defers sending to a microtask, so that a burst of revisions is sent together. */
   #schedule(): void {
     if (this.#isScheduled || this.#isBlocked) return;
     this.#isScheduled = true;
@@ -163,20 +163,20 @@ export class WatchStream implements Incoming<WatchRequest> {
     });
   }
 
-  /** Writes what is at hand while the receiver keeps up; rests after a while. */
+  /** Sends pending events until the stream blocks or this iteration's budget is used up. */
   #pump(): void {
     let answers = 0;
     for (const followed of this.#ready) {
       while (!this.#isBlocked && !this.#isOver) {
         if (answers++ >= answersPerTurn || this.#context.turn.isFull) {
-          // Behind the others, so that one long history does not keep them waiting.
+          // Move the watch to the back, so that a long history does not starve the others.
           this.#ready.delete(followed);
           this.#ready.add(followed);
           this.#continueLater();
           return;
         }
         if (this.#sendNext(followed)) {
-          // A step of a long answer is a turn's work.
+          // One step of a large response uses up the iteration.
           if (followed.rest) answers = answersPerTurn;
           continue;
         }
@@ -196,7 +196,7 @@ export class WatchStream implements Incoming<WatchRequest> {
     });
   }
 
-  /** False: it has nothing at hand, or is over. */
+  /** Returns false if the watch has no pending events or has ended. */
   #sendNext(followed: Followed): boolean {
     if (followed.rest) {
       this.#sendRest(followed, followed.rest);
@@ -242,7 +242,7 @@ export class WatchStream implements Incoming<WatchRequest> {
     else if (value) this.#send(value);
   }
 
-  /** The store ended the watch. */
+  /** Handles a watch that the store has ended. */
   #finish(followed: Followed, error: unknown): void {
     this.#forget(followed);
     if (!(error instanceof StoreError) || error.code === 'stopped') {
@@ -257,7 +257,7 @@ export class WatchStream implements Incoming<WatchRequest> {
     } else this.#send({ header, watch_id, canceled: true, cancel_reason: error.message });
   }
 
-  /** Says nothing unless all watches have been given everything: the client asks again. */
+  /** Responds only if every watch is synced. Otherwise the client must request progress again. */
   #tellProgress(): void {
     this.#pump();
     if (this.#isBlocked || this.#isOver || this.#watches.size === 0) return;
@@ -269,7 +269,7 @@ export class WatchStream implements Incoming<WatchRequest> {
 
   #startTimer(): void {
     const { clock, random, progressIntervalMs } = this.#context;
-    // Streams opened at one time shall not speak at one time.
+    // Jitter keeps streams that were opened together from notifying at the same time.
     const delayMs = progressIntervalMs * (1 + random() / 10);
     this.#stopTimer = clock.after(delayMs, () => {
       this.#notify();
