@@ -1,4 +1,4 @@
-// What clients ask for, drawn at random over few keys, so that they get in each other's way.
+// Generates random client requests over a few keys, so that clients conflict.
 import type { Op, RangeQuery, Txn } from '../../store/kv.js';
 import type { Random } from './random.js';
 
@@ -10,10 +10,10 @@ export type Wish =
   | { readonly type: 'lease-revoke'; readonly id: bigint }
   | { readonly type: 'lease-renew'; readonly id: bigint };
 
-/** What a client has seen so far; wishes build on it. */
+/** The state that a client has observed, on which its next requests are based. */
 export interface Knowledge {
   revision: number;
-  /** Of keys as last read; 0 = absent. */
+  /** The mod revision of each key when it was last read, or 0 if it was absent. */
   readonly modRevisions: Map<string, number>;
   readonly leases: bigint[];
 }
@@ -61,7 +61,7 @@ export class Workload {
     return this.#lease(known);
   }
 
-  /** Unique: a value tells which write put it there, a tag which request an entry of the log is. */
+  /** Returns a unique string, which identifies a write by its value or a log entry by its tag. */
   #tag(): string {
     return `${this.#name}-${this.#count++}`;
   }
@@ -131,7 +131,7 @@ export class Workload {
   }
 }
 
-/** A comparison that always holds, of a key nobody ever writes, whose name says which request this is. */
+/** Tags a txn by adding an always-true comparison on an unused key that is named after the tag. */
 function tagged(txn: Txn, tag: string): Txn {
   const key = bytes(`${tagPrefix}${tag}`);
   const compare = { target: 'version', key, number: 0, result: 'equal' } as const;

@@ -1,6 +1,6 @@
-// The world of one run: virtual time, what is due when, and the trace. One thing happens at a time; after each, the
-// program under test runs until it waits again (one turn of the real event loop: all promises, then what setImmediate
-// queued), so a run is a function of its seed alone.
+// The discrete-event scheduler of a run: virtual time, the event queue and the trace. Events run
+// one at a time, each followed by one real event-loop iteration (promises, then setImmediate
+// callbacks), so a run depends only on its seed.
 import { crc32 } from 'node:zlib';
 import { Random } from './random.js';
 
@@ -14,7 +14,7 @@ const traceLinesMax = 300;
 
 export class World {
   readonly random: Random;
-  /** Set by whoever finds a violation; ends the run. */
+  /** The first violation found. Setting it ends the run. */
   failure: Error | undefined;
   #nowMs = 0;
   #sequence = 0;
@@ -37,7 +37,7 @@ export class World {
     return this.#events;
   }
 
-  /** Over everything that was traced: equal for two runs only if they went the same way. */
+  /** A hash of the whole trace, for checking that two runs were identical. */
   get traceHash(): number {
     return this.#traceHash;
   }
@@ -54,7 +54,7 @@ export class World {
     if (this.#lines.length > 2 * traceLinesMax) this.#lines = this.#lines.slice(-traceLinesMax);
   }
 
-  /** The returned function cancels it. */
+  /** Schedules `task` and returns a function that cancels it. */
   schedule(delayMs: number, task: () => void): () => void {
     const due: Due = {
       atMs: this.#nowMs + Math.max(0, delayMs),
@@ -67,12 +67,12 @@ export class World {
     };
   }
 
-  /** Keeps the first one. */
+  /** Records a failure unless one is already recorded. */
   fail(error: unknown): void {
     this.failure ??= asError(error);
   }
 
-  /** Until the time is reached, `isOver` says so, or a checker has failed. */
+  /** Runs events until `untilMs` is reached, `isOver` returns true or a checker fails. */
   async run(untilMs: number, isOver: () => boolean = () => false): Promise<void> {
     while (!this.failure && !isOver()) {
       const due = this.#queue.peek();
@@ -101,7 +101,7 @@ export function turn(): Promise<void> {
   });
 }
 
-/** By shape: inside a test runner there is more than one Error. */
+/** Detects errors by shape, because the test runner has more than one Error class. */
 export function asError(error: unknown): Error {
   return isErrorShaped(error) ? error : new Error(String(error));
 }
@@ -110,7 +110,7 @@ function isErrorShaped(error: unknown): error is Error {
   return typeof error === 'object' && error !== null && 'message' in error && 'stack' in error;
 }
 
-/** What is due first is on top; equal times in the order they were asked for. */
+/** A min-heap ordered by due time, then by scheduling order. */
 class Heap {
   readonly #items: Due[] = [];
 

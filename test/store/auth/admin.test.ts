@@ -1,4 +1,4 @@
-// The whole way: a member, its log, passwords and tokens.
+// End-to-end tests of store authentication on one member, including passwords and tokens.
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -46,7 +46,7 @@ async function enable(auth: AuthAdmin): Promise<void> {
   await auth.enable();
 }
 
-/** The system's clock, but its monotonic time can be put forward. */
+/** Returns the system clock with an offset that the test can advance. */
 function movableClock(): { clock: Clock; pass: (ms: number) => void } {
   let aheadMs = 0;
   const clock: Clock = {
@@ -64,15 +64,15 @@ function movableClock(): { clock: Clock; pass: (ms: number) => void } {
 
 const refused = (code: string) => expect.objectContaining({ code }) as unknown;
 
-describe('logging in', () => {
-  it('is not for a store without authentication', async () => {
+describe('authenticate', () => {
+  it('fails while authentication is disabled', async () => {
     const { auth } = await member();
     expect(auth.isEnabled).toBe(false);
     await expect(auth.authenticate('root', 'x')).rejects.toEqual(refused('auth-not-enabled'));
     await expect(auth.callerOf('anything')).resolves.toBeUndefined();
   });
 
-  it('takes the right password and nothing else', async () => {
+  it('accepts only the correct password', async () => {
     const { auth } = await member();
     await enable(auth);
     await auth.addUser('cert', undefined, undefined, root);
@@ -90,7 +90,7 @@ describe('logging in', () => {
     await expect(auth.callerOf('abc.999999')).rejects.toEqual(refused('invalid-auth-token'));
   });
 
-  it('takes a hash made elsewhere, if it is one', async () => {
+  it('accepts a precomputed bcrypt hash and rejects a malformed one', async () => {
     const { auth } = await member();
     await enable(auth);
     const hashed = Buffer.from(hashSync('geheim', 4)).toString('base64');
@@ -102,13 +102,13 @@ describe('logging in', () => {
     );
   });
 
-  it('refuses a password that bcrypt would cut short', async () => {
+  it('rejects a password that bcrypt would truncate', async () => {
     const { auth } = await member();
     const long = 'x'.repeat(73);
     await expect(auth.addUser('u', long, undefined)).rejects.toEqual(refused('password-too-long'));
   });
 
-  it('works on few passwords at a time', async () => {
+  it('limits the number of pending password checks', async () => {
     const { auth } = await member();
     await enable(auth);
     const logins = Array.from({ length: 80 }, () => auth.authenticate('alice', 'pässword'));
@@ -119,7 +119,7 @@ describe('logging in', () => {
     expect(codes.filter((code) => code === 'too-many-requests')).toHaveLength(16);
   });
 
-  it('keeps clear passwords out of everything on disk', async () => {
+  it('never writes a plaintext password to disk', async () => {
     const dataDir = await temporaryDir();
     const opened = await member({ dataDir });
     await enable(opened.auth);
@@ -139,7 +139,7 @@ describe('logging in', () => {
 });
 
 describe('a simple token', () => {
-  it('lives as long as it is used, and no longer', async () => {
+  it('expires only after being idle for its TTL', async () => {
     const { clock, pass } = movableClock();
     const { auth } = await member({ clock, authTokenTtlMs: 1_000_000 });
     await enable(auth);
@@ -154,9 +154,9 @@ describe('a simple token', () => {
 
   it.each<[string, (auth: AuthAdmin) => Promise<unknown>]>([
     ['a new password', (auth) => auth.changePassword('alice', 'new', undefined, root)],
-    ['the end of its user', (auth) => auth.deleteUser('alice', root)],
-    ['switching off', (auth) => auth.disable(root).then(() => auth.enable())],
-  ])('ends with %s', async (_, end) => {
+    ['deleting its user', (auth) => auth.deleteUser('alice', root)],
+    ['disabling authentication', (auth) => auth.disable(root).then(() => auth.enable())],
+  ])('is invalidated by %s', async (_, end) => {
     const { auth } = await member();
     await enable(auth);
     const token = await auth.authenticate('alice', 'pässword');
@@ -164,7 +164,7 @@ describe('a simple token', () => {
     await expect(auth.callerOf(token)).rejects.toEqual(refused('invalid-auth-token'));
   });
 
-  it('does not end with a change of roles, which counts at once', async () => {
+  it('stays valid after a role change, which takes effect immediately', async () => {
     const opened = await member();
     const { auth } = opened;
     await enable(auth);
@@ -179,7 +179,7 @@ describe('a simple token', () => {
   });
 });
 
-describe('a JSON Web Token', () => {
+describe('a JWT', () => {
   async function keys(type: 'rsa' | 'ec'): Promise<string> {
     const dir = await temporaryDir();
     const { publicKey, privateKey } =
@@ -195,7 +195,7 @@ describe('a JSON Web Token', () => {
     ['RS256', 'rsa'],
     ['PS384', 'rsa'],
     ['ES256', 'ec'],
-  ] as const)('signed with %s says who and when', async (method, type) => {
+  ] as const)('signed with %s carries the user, auth revision and expiry', async (method, type) => {
     const { clock, pass } = movableClock();
     const authToken = `jwt,${await keys(type)},sign-method=${method},ttl=10m`;
     const { auth } = await member({ clock, authToken });
@@ -214,7 +214,7 @@ describe('a JSON Web Token', () => {
     await expect(auth.callerOf(token)).rejects.toEqual(refused('invalid-auth-token'));
   });
 
-  it('outlives a restart, and is old after the next change', async () => {
+  it('survives a restart and becomes stale after the next auth change', async () => {
     const dataDir = await temporaryDir();
     const authToken = `jwt,${await keys('ec')},sign-method=ES256`;
     const first = await member({ dataDir, authToken });
@@ -238,13 +238,13 @@ describe('a JSON Web Token', () => {
     ['jwt,sign-method', 'not of the form'],
     ['jwt,sign-method=RS256,priv-key=/nowhere', 'ENOENT'],
     ['jwt,sign-method=RS256,frob=1', 'unknown setting'],
-  ])('is not made of %s', async (authToken, why) => {
+  ])('rejects the token configuration %s', async (authToken, why) => {
     await expect(member({ authToken })).rejects.toEqual(
       expect.objectContaining({ message: expect.stringContaining(why) as unknown }),
     );
   });
 
-  it('is not made with keys that do not fit', async () => {
+  it('rejects keys that do not match the signing method or each other', async () => {
     const [rsa, ec] = [await keys('rsa'), await keys('ec')];
     await expect(member({ authToken: `jwt,${rsa},sign-method=ES256` })).rejects.toThrow(
       'do not fit',
@@ -256,8 +256,8 @@ describe('a JSON Web Token', () => {
   });
 });
 
-describe('a store as one caller may use it', () => {
-  it('reads, watches and keeps leases as allowed', async () => {
+describe('per-caller authorization', () => {
+  it('enforces permissions on reads, watches and leases', async () => {
     const opened = await member();
     await enable(opened.auth);
     const alice = opened.storeFor({ user: 'alice', authRevision: 0 });
@@ -282,7 +282,7 @@ describe('a store as one caller may use it', () => {
     );
   });
 
-  it('is maintained by admins', async () => {
+  it('restricts maintenance operations to admins', async () => {
     const opened = await member();
     await enable(opened.auth);
     const { maintenance } = opened;
@@ -298,7 +298,7 @@ describe('a store as one caller may use it', () => {
     await expect(maintenance.status(nobody)).rejects.toEqual(refused('user-empty'));
   });
 
-  it('tells users of themselves and their own roles only', async () => {
+  it('lets a non-admin read only their own user and roles', async () => {
     const { auth } = await member();
     await enable(auth);
     const alice = { user: 'alice', authRevision: 0 };

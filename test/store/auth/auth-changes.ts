@@ -1,4 +1,4 @@
-// Changes of users and roles, and machines that have applied them.
+// Builders for user and role changes, and for state machines that have applied them.
 import type { AuthChange } from '../../../store/auth/command.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import type { Caller } from '../../../store/member-api.js';
@@ -48,7 +48,7 @@ export function machineAfter(
   return machine;
 }
 
-/** As of now, so never old. */
+/** Returns a caller at the current auth revision, so that it is never stale. */
 export const as = (machine: StateMachine, user: string): Caller => ({
   user,
   authRevision: machine.auth.revision,

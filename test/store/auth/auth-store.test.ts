@@ -1,4 +1,4 @@
-// Changes of users and roles: who may make them, what they leave behind, and that all members have the same.
+// Tests user and role changes: their authorization, their effects and their replication.
 import { describe, expect, it } from '@jest/globals';
 import type { AuthChange } from '../../../store/auth/command.js';
 import type { Command } from '../../../store/state/command.js';
@@ -26,89 +26,131 @@ const rowsOf = (tables: Tables): string[] =>
     ),
   );
 
-describe('changes of users and roles', () => {
+describe('user and role changes', () => {
   const revoke = { action: 'revoke-permission', role: 'r', key: bytes('k') } as const;
   it.each<[string, readonly AuthChange[], AuthChange, string | undefined, number]>([
-    ['a user', [], addUser('u'), undefined, 2],
-    ['a user without a name', [], addUser(''), 'user-empty', 1],
-    ['a user twice', [addUser('u')], addUser('u'), 'user-exists', 2],
-    ['no such user', [], { action: 'delete-user', user: 'u' }, 'user-not-found', 1],
-    ['a user goes', [addUser('u')], { action: 'delete-user', user: 'u' }, undefined, 3],
-    ['root goes while off', withRoot, { action: 'delete-user', user: 'root' }, undefined, 4],
-    ['root stays', enabled, { action: 'delete-user', user: 'root' }, 'invalid-auth-management', 3],
+    ['adds a user', [], addUser('u'), undefined, 2],
+    ['rejects an empty user name', [], addUser(''), 'user-empty', 1],
+    ['rejects a duplicate user', [addUser('u')], addUser('u'), 'user-exists', 2],
     [
-      'a password',
+      'rejects deleting an unknown user',
+      [],
+      { action: 'delete-user', user: 'u' },
+      'user-not-found',
+      1,
+    ],
+    ['deletes a user', [addUser('u')], { action: 'delete-user', user: 'u' }, undefined, 3],
+    [
+      'deletes root while auth is disabled',
+      withRoot,
+      { action: 'delete-user', user: 'root' },
+      undefined,
+      4,
+    ],
+    [
+      'rejects deleting root while auth is enabled',
+      enabled,
+      { action: 'delete-user', user: 'root' },
+      'invalid-auth-management',
+      3,
+    ],
+    [
+      'changes a password',
       [addUser('u')],
       { action: 'change-password', user: 'u', password },
       undefined,
       3,
     ],
     [
-      'the password of nobody',
+      'rejects a password change for an unknown user',
       [],
       { action: 'change-password', user: 'u', password },
       'user-not-found',
       1,
     ],
-    ['a role', [], addRole('r'), undefined, 2],
-    ['a role without a name', [], addRole(''), 'role-empty', 1],
-    ['a role twice', [addRole('r')], addRole('r'), 'role-exists', 2],
-    ['no such role', [], { action: 'delete-role', role: 'r' }, 'role-not-found', 1],
-    ['a role goes', [addRole('r')], { action: 'delete-role', role: 'r' }, undefined, 3],
+    ['adds a role', [], addRole('r'), undefined, 2],
+    ['rejects an empty role name', [], addRole(''), 'role-empty', 1],
+    ['rejects a duplicate role', [addRole('r')], addRole('r'), 'role-exists', 2],
     [
-      'the role root stays',
+      'rejects deleting an unknown role',
+      [],
+      { action: 'delete-role', role: 'r' },
+      'role-not-found',
+      1,
+    ],
+    ['deletes a role', [addRole('r')], { action: 'delete-role', role: 'r' }, undefined, 3],
+    [
+      'rejects deleting the root role while auth is enabled',
       [addRole('root'), ...enabled],
       { action: 'delete-role', role: 'root' },
       'invalid-auth-management',
       4,
     ],
-    ['a role for nobody', [addRole('r')], grantRole('u', 'r'), 'user-not-found', 2],
-    ['an unknown role', [addUser('u')], grantRole('u', 'r'), 'role-not-found', 2],
-    ['root needs no row', [addUser('u')], grantRole('u', 'root'), undefined, 3],
     [
-      'a role twice to one user',
+      'rejects a grant to an unknown user',
+      [addRole('r')],
+      grantRole('u', 'r'),
+      'user-not-found',
+      2,
+    ],
+    ['rejects granting an unknown role', [addUser('u')], grantRole('u', 'r'), 'role-not-found', 2],
+    [
+      'grants the root role even if it is not stored',
+      [addUser('u')],
+      grantRole('u', 'root'),
+      undefined,
+      3,
+    ],
+    [
+      'ignores a repeated role grant',
       [addUser('u'), addRole('r'), grantRole('u', 'r')],
       grantRole('u', 'r'),
       undefined,
       4,
     ],
     [
-      'a role not granted',
+      'rejects revoking a role that was not granted',
       [addUser('u')],
       { action: 'revoke-role', user: 'u', role: 'r' },
       'role-not-granted',
       2,
     ],
-    ['a role of nobody', [], { action: 'revoke-role', user: 'u', role: 'r' }, 'user-not-found', 1],
     [
-      'root keeps root',
+      'rejects revoking from an unknown user',
+      [],
+      { action: 'revoke-role', user: 'u', role: 'r' },
+      'user-not-found',
+      1,
+    ],
+    [
+      'rejects revoking the root role from root',
       enabled,
       { action: 'revoke-role', user: 'root', role: 'root' },
       'invalid-auth-management',
       3,
     ],
-    ['a permission', [addRole('r')], allow('r', 'read', 'k'), undefined, 3],
+    ['grants a permission', [addRole('r')], allow('r', 'read', 'k'), undefined, 3],
     [
-      'a permission twice',
+      'replaces the permission on the same range',
       [addRole('r'), allow('r', 'read', 'k')],
       allow('r', 'write', 'k'),
       undefined,
       4,
     ],
-    ['for an unknown role', [], allow('r', 'read', 'k'), 'role-not-found', 1],
+    ['rejects a permission for an unknown role', [], allow('r', 'read', 'k'), 'role-not-found', 1],
     [
-      'an inverted range',
+      'rejects an inverted range',
       [addRole('r')],
       allow('r', 'read', 'k', 'a'),
       'invalid-auth-management',
       2,
     ],
-    ['an open range', [addRole('r')], allow('r', 'read', 'k', '\0'), undefined, 3],
-    ['no key', [addRole('r')], allow('r', 'read', ''), 'invalid-auth-management', 2],
-    ['revoked', [addRole('r'), allow('r', 'read', 'k')], revoke, undefined, 4],
-    ['revoked of nobody', [], revoke, 'role-not-found', 1],
+    ['accepts an open-ended range', [addRole('r')], allow('r', 'read', 'k', '\0'), undefined, 3],
+    ['rejects an empty key', [addRole('r')], allow('r', 'read', ''), 'invalid-auth-management', 2],
+    ['revokes a permission', [addRole('r'), allow('r', 'read', 'k')], revoke, undefined, 4],
+    ['rejects revoking from an unknown role', [], revoke, 'role-not-found', 1],
     [
-      'revoked with another end',
+      'rejects revoking a different range',
       [addRole('r'), allow('r', 'read', 'k', 'l')],
       revoke,
       'permission-not-granted',
@@ -136,7 +178,7 @@ describe('changes of users and roles', () => {
     expect(machine.auth.roleNames()).toEqual(['a', 'c']);
   });
 
-  it('keeps permissions sorted, one a range', () => {
+  it('keeps permissions sorted, with one per range', () => {
     const machine = machineAfter([
       addRole('r'),
       allow('r', 'read', 'm'),
@@ -154,7 +196,7 @@ describe('changes of users and roles', () => {
     ]);
   });
 
-  it('tells that root may do everything, but only of a role that has a row', () => {
+  it('reports full access for the root role only if that role is stored', () => {
     expect(() => machineAfter(withRoot).auth.rolePermissions('root')).toThrow(
       'role name not found',
     );
@@ -164,9 +206,9 @@ describe('changes of users and roles', () => {
     expect(Buffer.from(permission?.end ?? []).toString('hex')).toBe('00');
   });
 
-  it('lets a role named by old rows but gone mean nothing', async () => {
+  it('ignores a granted role that no longer exists', async () => {
     const tables = memoryTables();
-    const row = Buffer.from('0a01751a04676f6e65', 'hex'); // user u, role gone
+    const row = Buffer.from('0a01751a04676f6e65', 'hex'); // User "u" with role "gone".
     await tables.commit([{ table: 'authUsers', key: bytes('u'), value: row }]);
     const machine = machineAfter(enabled, tables);
     expect(() => {
@@ -176,10 +218,10 @@ describe('changes of users and roles', () => {
   });
 });
 
-describe('who may change users and roles', () => {
+describe('authorization of admin commands', () => {
   it.each([
-    ['nobody', '', 'user-empty'],
-    ['an unknown one', 'x', 'user-not-found'],
+    ['an anonymous caller', '', 'user-empty'],
+    ['an unknown user', 'x', 'user-not-found'],
     ['a plain user', 'u', 'permission-denied'],
     ['an admin', 'admin', undefined],
   ])('%s', (_, user, error) => {
@@ -198,13 +240,13 @@ describe('who may change users and roles', () => {
     expect(errorOf(apply(machine, { type: 'alarm', ...alarm, caller })[0])).toBe(error);
   });
 
-  it('anybody, while it is off', () => {
+  it('allows any caller while authentication is disabled', () => {
     const machine = machineAfter(withRoot);
     expect(change(machine, addRole('r'), { user: '', authRevision: 0 })).toBeUndefined();
   });
 });
 
-describe('auth as replicated state', () => {
+describe('replicated auth state', () => {
   const changes: readonly AuthChange[] = [
     ...['alice', 'bob', 'zoë'].map(addUser),
     { action: 'add-user', user: 'cert' },
@@ -220,19 +262,19 @@ describe('auth as replicated state', () => {
     { action: 'delete-user', user: 'zoë' },
   ];
 
-  it('is alike, row by row, on members that apply the same entries', async () => {
+  it('is identical on members that apply the same commands', async () => {
     const all = [memoryTables(), memoryTables()];
     const [first, second] = all.map((tables) => openMachine(tables));
     for (const auth of changes) apply(first!, { type: 'auth', change: auth });
     const commands = changes.map((auth): Command => ({ type: 'auth', change: auth }));
-    apply(second!, ...commands.slice(0, 5)); // batched otherwise
+    apply(second!, ...commands.slice(0, 5)); // Different batching.
     apply(second!, ...commands.slice(5));
     await Promise.all([first!.flush(), second!.flush()]);
     expect(rowsOf(all[0]!)).toEqual(rowsOf(all[1]!));
     expect(rowsOf(all[0]!)).toHaveLength(2 + 4 + 2);
   });
 
-  it('is there again after a restart', async () => {
+  it('survives a restart', async () => {
     await withLmdb(async (open) => {
       const machine = machineAfter(changes, await open());
       const { revision } = machine.auth;
@@ -248,7 +290,7 @@ describe('auth as replicated state', () => {
     });
   });
 
-  it('travels with the tables, as in a snapshot (#14571)', async () => {
+  it('is carried by a backend copy, as in a snapshot (#14571)', async () => {
     const tables = memoryTables();
     const machine = machineAfter(changes, tables);
     await machine.flush();
@@ -266,7 +308,7 @@ describe('auth as replicated state', () => {
     expect(other.auth.revision).toBe(machine.auth.revision);
   });
 
-  it('is not held up by alarms', () => {
+  it('can be changed while alarms are active', () => {
     const machine = machineAfter(enabled);
     for (const alarm of ['nospace', 'corrupt'] as const)
       apply(machine, { type: 'alarm', action: 'activate', alarm, member: 1n });

@@ -1,4 +1,4 @@
-// Users of a cluster of three: what one member is told, all know, whichever is asked.
+// Tests that user and role changes made through any member apply to all three.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Member } from '../../../store/index.js';
 import { bytes, put, TestNodes } from '../member/test-nodes.js';
@@ -13,7 +13,8 @@ beforeAll(async () => {
   members = await Promise.all(
     ['a', 'b', 'c'].map((name) => nodes.start(name, { initialCluster, bcryptCost: 4 })),
   );
-  const [a, b, c] = members as readonly [Member, Member, Member]; // as: three were started
+  // Safe because three members were started.
+  const [a, b, c] = members as readonly [Member, Member, Member];
   await a.auth.addUser('root', 'toor', undefined);
   await b.auth.grantRole('root', 'root');
   await c.auth.addUser('alice', 'password', undefined);
@@ -34,14 +35,14 @@ const putA = {
   failure: [],
 } as const;
 
-describe('users of a cluster', () => {
-  it('are the same on every member, by revision', async () => {
+describe('auth in a cluster', () => {
+  it('has the same users and auth revision on every member', async () => {
     const states = await Promise.all(members.map(({ auth }) => auth.status(root)));
     expect(new Set(states.map(({ authRevision }) => authRevision)).size).toBe(1);
     for (const { auth } of members) expect(await auth.listUsers(root)).toEqual(['alice', 'root']);
   });
 
-  it('use at any member, at once, the token that another gave them', async () => {
+  it('accepts a token from another member immediately', async () => {
     for (const giver of members) {
       const token = await giver.auth.authenticate('alice', 'password');
       for (const taker of members) {
@@ -52,7 +53,7 @@ describe('users of a cluster', () => {
     }
   });
 
-  it('are refused everywhere once they are refused anywhere', async () => {
+  it('enforces a revocation on every member immediately', async () => {
     for (const [at, changer] of members.entries()) {
       await changer.auth.revokeRole('alice', 'r', root);
       for (const member of members) {
@@ -65,10 +66,10 @@ describe('users of a cluster', () => {
     }
   });
 
-  it('are asked for by a member that was away while authentication was switched on (#14571)', async () => {
+  it('is enforced by a member that was down while it was enabled (#14571)', async () => {
     await members[0]!.auth.disable(root);
     await nodes.stop('c');
-    const [a] = members as readonly [Member]; // as: see above
+    const [a] = members as readonly [Member]; // Safe because three members were started.
     await a.auth.addUser('late', 'password', undefined);
     await a.auth.enable();
     await put(a, 'while away');

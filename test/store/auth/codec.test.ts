@@ -13,7 +13,9 @@ const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
 const hash = '$2a$10$fKXHqqDswGt7C7IPXq.na70OzL3YWPDBS6f1fgFLA0KmG0cs3AS3S';
 
-/** What a real etcd 3.4.23 had in its file after `etcdctl user add`, `role grant-permission` and the like. */
+/**
+ * The bytes that etcd 3.4.23 stored after `etcdctl user add`, `role grant-permission` and so on.
+ */
 const users: readonly { row: UserRow; file: string }[] = [
   {
     row: {
@@ -64,7 +66,7 @@ const roles: readonly { row: RoleRow; file: string }[] = [
   },
 ];
 
-describe('rows of users and roles', () => {
+describe('user and role encoding', () => {
   it.each(users)('user $row.name is written and read as etcd does', ({ row, file }) => {
     expect(hex(encodeUser(row))).toBe(file);
     expect(plain(decodeUser(bytes(Buffer.from(file, 'hex').toString('latin1'))))).toEqual(
@@ -77,24 +79,24 @@ describe('rows of users and roles', () => {
     expect(plain(decodeRole(Buffer.from(file, 'hex')))).toEqual(plain(row));
   });
 
-  it('keeps that a user of an old etcd has no options', () => {
+  it('round-trips a user without options, as older etcd versions wrote them', () => {
     const file = '0a0161';
     expect(decodeUser(Buffer.from(file, 'hex')).options).toBeUndefined();
     expect(hex(encodeUser(decodeUser(Buffer.from(file, 'hex'))))).toBe(file);
   });
 
-  it('writes lengths above 127', () => {
+  it('encodes lengths above 127', () => {
     const name = 'n'.repeat(300);
     const row = { name, permissions: [allow('write', 'k'.repeat(200))] };
     expect(plain(decodeRole(encodeRole(row)))).toEqual(plain(row));
   });
 
-  it('does not take a row that ends early', () => {
+  it('rejects a truncated record', () => {
     expect(() => decodeUser(Buffer.from('0a05616c', 'hex'))).toThrow('row ends early');
   });
 });
 
-/** Bytes compare by their content, whatever class they are of. */
+/** Normalizes byte arrays so that they compare by content regardless of their class. */
 function plain(value: unknown): unknown {
   return JSON.parse(
     JSON.stringify(value, (_, part: unknown) =>

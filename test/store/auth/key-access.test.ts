@@ -1,4 +1,4 @@
-// Who may do what with keys and leases, as users and roles have it.
+// Tests how role permissions apply to keys and leases.
 import { describe, expect, it } from '@jest/globals';
 import type { Command } from '../../../store/state/command.js';
 import type { StateMachine } from '../../../store/state/state-machine.js';
@@ -7,7 +7,7 @@ import { bytes, deleteOp, putOp, rangeOp, txnOf } from '../../contracts/operatio
 import { apply, errorOf } from '../state/machines.js';
 import { addRole, addUser, allow, as, enabled, grantRole, machineAfter } from './auth-changes.js';
 
-describe('who may do what with keys', () => {
+describe('key permissions', () => {
   const setUp = (): StateMachine => {
     const machine = machineAfter([
       ...['reader', 'writer', 'both', 'plain'].map(addUser),
@@ -28,13 +28,13 @@ describe('who may do what with keys', () => {
 
   it.each<[string, Op[], string]>([
     ['put', [putOp('b')], 'writer both root'],
-    ['put that answers the old value', [putOp('b', '', { prevKv: true })], 'both root'],
+    ['put that returns the previous value', [putOp('b', '', { prevKv: true })], 'both root'],
     ['put elsewhere', [putOp('a')], 'root'],
     ['delete', [deleteOp('b')], 'writer both root'],
     ['delete of a range', [deleteOp('b', 'd')], 'writer both root'],
-    ['delete of too much', [deleteOp('b', 'e')], 'root'],
-    ['delete that answers the old values', [deleteOp('b', 'c', true)], 'both root'],
-    ['delete that answers too many', [deleteOp('b', 'd', true)], 'root'],
+    ['delete beyond the permitted range', [deleteOp('b', 'e')], 'root'],
+    ['delete that returns the previous values', [deleteOp('b', 'c', true)], 'both root'],
+    ['delete that returns unreadable values', [deleteOp('b', 'd', true)], 'root'],
     ['range beside a put', [rangeOp('a'), putOp('b')], 'both root'],
     ['nested put', [nested(putOp('b'))], 'writer both root'],
     ['nested put elsewhere', [nested(nested(putOp('a')))], 'root'],
@@ -50,7 +50,7 @@ describe('who may do what with keys', () => {
     expect(by.join(' ')).toBe(allowed);
   });
 
-  it('asks for compares, and for the branch that does not run', () => {
+  it('checks comparisons and the branch that is not taken', () => {
     const machine = setUp();
     const run = (user: string, success: Op[], failure: Op[]): string | undefined =>
       errorOf(
@@ -80,7 +80,7 @@ describe('who may do what with keys', () => {
     expect(errorOf(apply(machine, lease)[0])).toBe(error);
   });
 
-  it('sees a change of roles in the next command of the same entry', () => {
+  it('applies a role change to the next command of the same entry', () => {
     const machine = setUp();
     const put: Command = {
       type: 'txn',
@@ -92,7 +92,7 @@ describe('who may do what with keys', () => {
     expect(results.map(errorOf)).toEqual([undefined, undefined, 'permission-denied']);
   });
 
-  it('lets only who may write all keys of a lease attach to it, keep or revoke it', () => {
+  it('requires write access to every key of a lease to attach to it or revoke it', () => {
     const machine = setUp();
     apply(machine, { type: 'lease-grant', id: 7n, ttlSeconds: 60 });
     apply(machine, { type: 'txn', txn: txnOf([putOp('x', '', { lease: 7n })]) });

@@ -24,26 +24,26 @@ const granted = [
   allow('readwrite', '', '\0'),
 ];
 
-describe('permissions merged per user', () => {
+describe('mergePermissions', () => {
   it.each([
     ['a', undefined, true, false],
     ['a', 'c', true, false],
-    ['b', 'd', true, false], // over the seam of two that touch
+    ['b', 'd', true, false], // Spans two adjacent ranges.
     ['a', 'f', true, false],
     ['a', 'g', false, false],
-    ['c', 'k', false, true], // over two that overlap
+    ['c', 'k', false, true], // Spans two overlapping ranges.
     ['d', undefined, true, true],
-    ['d', 'd\0', true, true], // just that key
+    ['d', 'd\0', true, true], // Exactly that key.
     ['j', 'k', false, true],
     ['k', undefined, false, false],
     ['x', undefined, true, false],
-    ['x', 'xx', false, false], // a key is not what begins with it
+    ['x', 'xx', false, false], // A single key does not cover its prefix.
     ['x', 'x\0', true, false],
     ['xx', '\0', true, false],
     ['z', '\0', true, false],
     ['a', '\0', false, false],
     ['\0', '\0', false, false],
-    ['d', 'c', false, false], // an empty range holds nothing that could be allowed
+    ['d', 'c', false, false], // An empty range is never allowed.
     ['d', 'd', false, false],
     ['p', undefined, false, false],
     ['', undefined, false, false],
@@ -53,7 +53,7 @@ describe('permissions merged per user', () => {
     expect(isAllowed(merged, 'write', range(key, end))).toBe(write);
   });
 
-  it('agrees with asking for each key', () => {
+  it('agrees with checking each key individually', () => {
     const keys = 'a b c d e f g h'.split(' ');
     const point = fc.integer({ min: 0, max: keys.length });
     const spans = fc.array(fc.tuple(point, point), { maxLength: 6 });

@@ -4,11 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
-import {
-  memoryTables,
-  type Tables,
-  type TableWrite,
-} from '../../../store/backend/backend.js';
+import { memoryTables, type Tables, type TableWrite } from '../../../store/backend/backend.js';
 
 let folder: string;
 beforeEach(async () => {
@@ -25,27 +21,27 @@ const rowOf = (id: number, value: string): TableWrite => ({
 const textsOf = (tables: Tables): string[] =>
   [...tables.scan('key')].map(({ key, value }) => `${String(key)}=${String(value)}`);
 
-describe('rows in ascending order', () => {
-  it('fill their pages', async () => {
+describe('keys written in ascending order', () => {
+  it('fill their LMDB pages', async () => {
     const tables = await openLmdbTables(folder);
     const value = 'v'.repeat(1_100);
     for (let from = 0; from < 3_000; from += 300)
       await tables.commit(Array.from({ length: 300 }, (_, index) => rowOf(from + index, value)));
-    // Three to a page, where inserts leave two.
+    // Appends fit three entries per page, whereas inserts leave two.
     expect(tables.bytesInUse() / 3_000).toBeLessThan(1_500);
     await tables.close();
   });
 });
 
-describe('rows in any order', () => {
-  it('are all there', async () => {
+describe('keys written in any order', () => {
+  it('match the in-memory backend', async () => {
     const ids = fc.array(fc.array(fc.nat(50), { maxLength: 10 }), { maxLength: 10 });
     await fc.assert(
       fc.asyncProperty(ids, async (commits) => {
         const [tables, twin] = [await openLmdbTables(folder), memoryTables()];
         await tables.commit([...tables.scan('key')].map(({ key }) => ({ table: 'key', key })));
         for (const [number, each] of commits.entries()) {
-          // Some are removed again: also what was the last.
+          // Some writes are deletes, including of the last key.
           const writes = each.map((id, index) => {
             const { value, ...row } = rowOf(id, `${number}.${index}`);
             return id % 5 === 0 || !value ? row : { ...row, value };
@@ -60,7 +56,7 @@ describe('rows in any order', () => {
     );
   });
 
-  it('are not lost when somebody else has written a later one', async () => {
+  it('are not lost when another handle has written a higher key', async () => {
     const [tables, other] = [await openLmdbTables(folder), await openLmdbTables(folder)];
     await tables.commit([rowOf(1, 'ours')]);
     await other.commit([rowOf(9, 'theirs')]);

@@ -20,7 +20,7 @@ const remove = (tables: Tables, from: number, count: number): Promise<void> =>
 const rowCount = ({ scan }: { scan: Tables['scan'] }): number => [...scan('key')].length;
 const countIn = (tables: Tables): number => rowCount({ scan: (name) => tables.scan(name) });
 
-describe('defragmenting the tables on disk', () => {
+describe('LMDB backend defragmentation', () => {
   let folder: string;
   let tables: Tables | undefined;
   beforeEach(() => {
@@ -38,7 +38,7 @@ describe('defragmenting the tables on disk', () => {
     return tables;
   };
 
-  it('gives the free pages back and keeps every row', async () => {
+  it('reclaims free pages and preserves every entry', async () => {
     const opened = await openWithHoles();
     const before = opened.fileBytes();
     expect(opened.bytesInUse()).toBeLessThan(before / 4);
@@ -48,7 +48,7 @@ describe('defragmenting the tables on disk', () => {
     expect(countIn(opened)).toBe(100);
   });
 
-  it('leaves files that their owner alone may read', async () => {
+  it('leaves files readable only by their owner', async () => {
     const opened = await openWithHoles();
     const modes = (): number[] =>
       fs.readdirSync(folder).map((name) => fs.statSync(join(folder, name)).mode & 0o077);
@@ -57,10 +57,10 @@ describe('defragmenting the tables on disk', () => {
     expect(new Set(modes())).toEqual(new Set([0]));
   });
 
-  it('takes commits that come meanwhile, and keeps them over a restart', async () => {
+  it('accepts concurrent commits and preserves them across a restart', async () => {
     const opened = await openWithHoles();
     const work = [put(opened, 5000, 10), opened.defragment(), put(opened, 6000, 10)];
-    expect(opened.get('key', key(0))).toEqual(value); // reads go on
+    expect(opened.get('key', key(0))).toEqual(value); // Reads still work.
     await Promise.all(work);
     await Promise.all([put(opened, 7000, 10), opened.defragment(), opened.defragment()]);
     expect(countIn(opened)).toBe(130);
@@ -69,7 +69,7 @@ describe('defragmenting the tables on disk', () => {
     expect(countIn(tables)).toBe(130);
   });
 
-  it('leaves the views opened before as they were', async () => {
+  it('does not affect views that are already open', async () => {
     const opened = await openWithHoles();
     const view = opened.view();
     await opened.defragment();
@@ -80,9 +80,9 @@ describe('defragmenting the tables on disk', () => {
     expect(countIn(opened)).toBe(105);
   });
 
-  it('goes on with the old file when the copy cannot be made', async () => {
+  it('keeps using the old file when the copy fails', async () => {
     const opened = await openWithHoles();
-    fs.mkdirSync(join(folder, 'db.defrag')); // in the way, as a full disk would be
+    fs.mkdirSync(join(folder, 'db.defrag')); // Makes the copy fail, like a full disk.
     await expect(opened.defragment()).rejects.toBeDefined();
     await put(opened, 9000, 5);
     expect(countIn(opened)).toBe(105);
@@ -91,11 +91,11 @@ describe('defragmenting the tables on disk', () => {
     expect(countIn(opened)).toBe(105);
   });
 
-  // The process dies right before its n-th step: what is in the folder then must be a whole store.
+  // Simulates a crash just before each step. The directory must then hold a complete store.
   for (const step of ['remove', 'sync copy', 'rename', 'sync folder', 'remove lock']) {
     it(`loses nothing when killed before: ${step}`, async () => {
       const dead = `${folder}/as-it-was`;
-      let count = -Infinity; // opening removes leftovers, which is not what is counted
+      let count = -Infinity; // Do not count the cleanup that opening performs.
       const die = (name: string): void => {
         if (count++ !== steps.indexOf(step)) return;
         expect(name).toBe(step.split(' ')[0]);

@@ -7,7 +7,7 @@ import { openLmdbTables } from '../../../store/backend/lmdb-backend.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-describe('the check of the tables file', () => {
+describe('backend file validation', () => {
   let folder: string;
   let path: string;
   beforeAll(async () => {
@@ -37,20 +37,20 @@ describe('the check of the tables file', () => {
     return copy;
   };
 
-  it('accepts what LMDB wrote, a missing file and an empty one', () => {
+  it('accepts a valid LMDB file, a missing file and an empty file', () => {
     checkTablesFile(path);
     checkTablesFile(join(folder, 'missing'));
     checkTablesFile(damaged('empty', () => Buffer.alloc(0)));
   });
 
-  it.each([1, 100, 4096, 4200, 8192])('refuses a file cut after %d bytes', (size) => {
+  it.each([1, 100, 4096, 4200, 8192])('rejects a file truncated to %d bytes', (size) => {
     const copy = damaged(`cut-${size}`, (whole) => whole.subarray(0, size));
     expect(() => {
       checkTablesFile(copy);
     }).toThrow(TablesDamaged);
   });
 
-  it('refuses a file of something else, by its name', () => {
+  it('rejects a non-LMDB file and names it in the error', () => {
     const copy = damaged('other', (whole) => Buffer.alloc(whole.length, 'other'));
     expect(() => {
       checkTablesFile(copy);

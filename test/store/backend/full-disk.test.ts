@@ -1,5 +1,5 @@
-// A disk without room, which is a limit on the length of files here: a commit that fails is told to who asked for it, and to
-// nobody else. (A promise that nobody hears ends a process.)
+// Simulates a full disk with a file size limit. A failed commit must reject only the caller's
+// promise, because an unhandled rejection would end the process.
 import { execFile } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ const fileBlocksMax = (2 * 2 ** 20) / 512;
 
 const script = `
   const [, module, folder] = process.argv;
-  process.on('unhandledRejection', (error) => console.log('nobody heard of', error));
+  process.on('unhandledRejection', (error) => console.log('unhandled rejection', error));
   const { openLmdbTables } = await import(module);
   const tables = await openLmdbTables(folder);
   const row = (i) => ({ table: 'key', key: Buffer.from([i]), value: Buffer.alloc(500_000) });
@@ -31,7 +31,7 @@ const script = `
   process.exit();
 `;
 
-it('is told to who commits, and to nobody else', async () => {
+it('a commit on a full disk rejects without causing an unhandled rejection', async () => {
   const module = new URL('../../../store/backend/lmdb-backend.js', import.meta.url).href;
   const shell = `ulimit -f ${fileBlocksMax}; exec "$0" --input-type=module -e "$1" "$2" "$3"`;
   const { stdout } = await promisify(execFile)('sh', [

@@ -32,8 +32,8 @@ const put = (tables: Tables, count: number, value: string): Promise<void> =>
 describe.each([
   ['on disk', onDisk],
   ['in memory', inMemory],
-])('a view of tables %s', (_name, withTables) => {
-  it('stays as it was while rows are changed, added and removed, also half way through a scan', async () => {
+])('a backend view %s', (_name, withTables) => {
+  it('is unaffected by updates, inserts and deletes, even during a scan', async () => {
     await withTables(async (tables) => {
       await put(tables, 3_000, 'old');
       const view = tables.view();
@@ -56,7 +56,7 @@ describe.each([
     });
   });
 
-  it('sees the last commit, begins where it is told, and two may be open', async () => {
+  it('sees the latest commit, scans from a start key, and can coexist with another view', async () => {
     await withTables(async (tables) => {
       await put(tables, 3, 'a');
       const first = tables.view();

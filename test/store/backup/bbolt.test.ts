@@ -34,7 +34,7 @@ function rowsIn(file: Uint8Array): Buckets {
   );
 }
 
-/** Jest compares bytes one by one; as text it is a hundred times faster. */
+/** Formats buckets as a string, which Jest compares about 100 times faster than byte arrays. */
 const textOf = (buckets: Buckets): string =>
   Object.entries(buckets)
     .map(([name, rows]) => [name, ...rows.map(({ key, value }) => `${hex(key)}=${hex(value)}`)])
@@ -48,7 +48,7 @@ const many = (count: number, valueBytes: number): TableRow[] =>
   );
 
 describe('a bbolt file', () => {
-  it('gives the rows back that were written, whatever they are', async () => {
+  it('round-trips arbitrary entries', async () => {
     const bytes = fc.uint8Array({ minLength: 1, maxLength: 40 });
     const value = fc.oneof(
       { weight: 9, arbitrary: fc.uint8Array({ maxLength: 200 }) },
@@ -75,14 +75,14 @@ describe('a bbolt file', () => {
     );
   });
 
-  it('holds empty buckets, trees of several floors and values of many pages', async () => {
+  it('supports empty buckets, multi-level trees and multi-page values', async () => {
     const big = row('big', Buffer.alloc(1_000_000, 7));
     const buckets = { empty: [], key: many(20_000, 30), meta: [big, row('small', 'x')] };
     expect(textOf(rowsIn(await fileOf(buckets, 512)))).toBe(textOf(buckets));
   });
 
-  it('is written in memory that does not grow with it', async () => {
-    // A row is made when it is asked for: if the writer kept them, this would be 100 MB.
+  it('is written in bounded memory', async () => {
+    // Entries are generated lazily. If the writer retained them, they would take 100 MB.
     const rows = function* (): Iterable<TableRow> {
       for (let i = 0; i < 20_000; i++)
         yield row(`key-${String(i).padStart(8, '0')}`, Buffer.alloc(5_000));
@@ -96,7 +96,7 @@ describe('a bbolt file', () => {
     expect(process.memoryUsage().rss - before).toBeLessThan(70e6);
   });
 
-  it('comes in chunks of a row or two, however long the rows are', async () => {
+  it('is streamed in chunks of at most two large entries', async () => {
     const rows = Array.from({ length: 40 }, (_, i) =>
       row(`key-${i + 10}`, Buffer.alloc(1_000_000)),
     );
@@ -106,7 +106,7 @@ describe('a bbolt file', () => {
     expect(Math.max(...sizes)).toBeLessThan(2_100_000);
   });
 
-  it('is read by its later head, and by the other one when that is broken', async () => {
+  it('falls back to the other meta page when one is corrupt', async () => {
     const buckets = { key: many(3, 10) };
     const file = await fileOf(buckets);
     for (const head of [0, 1]) {
@@ -121,7 +121,7 @@ describe('a bbolt file', () => {
     );
   });
 
-  it('is refused when its heads promise more than there is', async () => {
+  it('is rejected when it is truncated or has no valid meta page', async () => {
     const file = await fileOf({ key: many(300, 100) });
     expect(() => rowsIn(file.subarray(0, file.length - 4096))).toThrow(
       `backup is damaged: it has ${file.length - 4096} bytes, expected ${file.length}`,
@@ -131,10 +131,10 @@ describe('a bbolt file', () => {
   });
 });
 
-describe('damage without a checksum', () => {
+describe('a corrupt bbolt file without a checksum', () => {
   const buckets = { alarm: [], key: many(120, 40), lease: [row('l', Buffer.alloc(3_000, 1))] };
 
-  it('is refused where a page points to itself, to another tree or beyond the end', async () => {
+  it('is rejected if the root points to a meta page, another tree or past the end', async () => {
     const file = await fileOf(buckets, 512);
     const { rootPage, pageCount } = openBbolt(sourceOf(file)).meta;
     const meta = { pageBytes: 512, freelistPage: 2, transaction: 9 };
@@ -147,16 +147,16 @@ describe('damage without a checksum', () => {
     for (const root of [0, 1, pageCount, pageCount + 7, 2 ** 52]) {
       expect(() => rowsIn(rooted(root))).toThrow(BackupDamaged);
     }
-    // Another tree's pages as the tree of buckets: rows outside of all buckets.
+    // Using another tree as the root bucket yields entries that belong to no bucket.
     expect(() => rowsIn(rooted(rootPage - 1))).toThrow(BackupDamaged);
   });
 
-  it('of any single bit ends in rows or in BackupDamaged, never in anything else', async () => {
+  it('is either read or reported as damaged after a single bit flip', async () => {
     const file = await fileOf(buckets, 512);
     let refused = 0;
     let tries = 0;
     for (let at = 0; at < file.length; at++) {
-      if (at % 7 !== 0 && at % 512 >= 32) continue; // heads of pages wholly, the rest now and then
+      if (at % 7 !== 0 && at % 512 >= 32) continue; // Test all page header bytes; sample the rest.
       const copy = Buffer.from(file);
       copy[at] = (copy[at] ?? 0) ^ (1 << (at % 8));
       tries++;
@@ -170,13 +170,13 @@ describe('damage without a checksum', () => {
     expect(refused).toBeGreaterThan(tries / 20);
   });
 
-  it('of any length ends in BackupDamaged', async () => {
+  it('is reported as damaged when truncated to any length', async () => {
     const file = await fileOf(buckets, 512);
     for (let size = 0; size < file.length; size += 37)
       expect(() => rowsIn(file.subarray(0, size))).toThrow(BackupDamaged);
   });
 
-  it('of random pages ends in rows or in BackupDamaged', async () => {
+  it('is either read or reported as damaged after a random overwrite', async () => {
     const file = await fileOf(buckets, 512);
     await fc.assert(
       fc.asyncProperty(

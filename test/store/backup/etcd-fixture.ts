@@ -1,4 +1,5 @@
-// What the tests of backups share: a store with a rich past, what can be seen of a store, and members at known places.
+// Shared fixtures for backup tests: a store with varied history, a summary of its client-visible
+// state, and member configurations.
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
@@ -8,7 +9,7 @@ import type { Output } from '../../support/kubectl.js';
 import { program } from '../../support/program.js';
 import { freePorts } from '../../support/free-ports.js';
 
-/** `frontdesk ARGS`; never rejects. */
+/** Runs `frontdesk ARGS`. Never rejects. */
 export function frontdesk(...args: readonly string[]): Promise<Output> {
   return new Promise((resolve) => {
     execFile(process.execPath, [program, ...args], (error, stdout, stderr) => {
@@ -27,7 +28,7 @@ export async function ok(output: Promise<Output>): Promise<string> {
 export const ctl = (endpoint: string, ...args: readonly string[]): Promise<string> =>
   ok(etcdctl(args, [endpoint]));
 
-/** A small generator, so that a failure can be run again. */
+/** A seeded random number generator, so that failures are reproducible. */
 function chance(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
@@ -39,8 +40,8 @@ function chance(seed: number): (below: number) => number {
 const text = (bytes: string): Uint8Array => Buffer.from(bytes);
 
 /**
- * Puts, overwrites, deletes, transactions, leases, values over many pages, a compaction half way, users and roles.
- * Resolves with revisions that can still be read.
+ * Writes a history with puts, overwrites, deletes, txns, leases, multi-page values, a compaction
+ * halfway, users and roles. Resolves with some revisions that are still readable.
  */
 export async function giveHistory(endpoint: string, seed: number, txns: number): Promise<number[]> {
   const store = await connectEtcd({ endpoints: [endpoint] });
@@ -98,7 +99,7 @@ async function giveUsers(endpoint: string): Promise<void> {
   await ctl(endpoint, 'user', 'grant-role', 'ann', 'reader');
 }
 
-/** Everything a client can see that must not change by moving. `revisions`: of the past, to be read as well. */
+/** Captures the client-visible state that a migration must preserve, including past `revisions`. */
 export async function lookAt(endpoint: string, revisions: readonly number[]): Promise<unknown> {
   const store = await connectEtcd({ endpoints: [endpoint] });
   try {
@@ -142,7 +143,9 @@ export interface MemberPlace {
   readonly peerUrl: string;
 }
 
-/** Members with free ports, their folders inside `folder` and not made yet. */
+/**
+ * Returns member configurations with free ports and not yet created data directories under `dir`.
+ */
 export async function placesFor(folder: string, count: number): Promise<readonly MemberPlace[]> {
   const ports = await freePorts(2 * count);
   return Array.from({ length: count }, (_, i) => ({
@@ -156,7 +159,7 @@ export async function placesFor(folder: string, count: number): Promise<readonly
 export const clusterText = (places: readonly MemberPlace[]): string =>
   places.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
 
-/** Flags of a restore of one of `places`, etcdctl's and Frontdesk's alike. */
+/** Returns the restore flags for one member. etcdctl and frontdesk accept the same ones. */
 export function restoreFlags(
   { name, dataDir, peerUrl }: MemberPlace,
   places: readonly MemberPlace[],
@@ -170,7 +173,7 @@ export function restoreFlags(
   ];
 }
 
-/** Starts members whose folders are there. */
+/** Starts members from existing data directories. */
 export function launchAll(
   places: readonly MemberPlace[],
   command: readonly string[],

@@ -1,4 +1,5 @@
-// A store moves from a real etcd to Frontdesk and back, as a snapshot and as a data folder, with real programs only.
+// Migrates a store from a real etcd to frontdesk and back, as a snapshot and as a data directory,
+// using only the real binaries.
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,7 +40,7 @@ const restoredBy = async (tool: 'etcdctl' | 'frontdesk', file: string): Promise<
   return dataDir;
 };
 
-describeWithEtcd('a store with a past', () => {
+describeWithEtcd('migration between etcd and frontdesk', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'frontdesk-move-'));
     snapshot = join(folder, 'etcd.snap');
@@ -68,7 +69,7 @@ describeWithEtcd('a store with a past', () => {
     return ours.hash;
   };
 
-  it('goes as a snapshot to Frontdesk and from there to a real etcd, and looks the same everywhere', async () => {
+  it('preserves all state through snapshots in both directions', async () => {
     await hashOf(snapshot);
     const desk = await start(frontdeskEtcd, await restoredBy('frontdesk', snapshot));
     expect(await lookAt(desk.endpoint, revisions)).toEqual(seen);
@@ -78,14 +79,14 @@ describeWithEtcd('a store with a past', () => {
     await hashOf(back);
     const again = await start(etcd, await restoredBy('etcdctl', back));
     expect(await lookAt(again.endpoint, revisions)).toEqual(seen);
-    // And it is a store that goes on.
+    // The restored store also accepts writes and maintenance.
     await ctl(again.endpoint, 'put', 'a', 'b');
     await ctl(again.endpoint, 'compact', String(revisions.at(-1)));
     await ctl(again.endpoint, 'defrag');
     await again.kill();
   }, 180_000);
 
-  it('is taken over from a folder that etcdctl restored', async () => {
+  it('imports a data directory that etcdctl restored', async () => {
     const dataDir = await restoredBy('etcdctl', snapshot);
     const copy = `${dataDir}-copy`;
     await cp(dataDir, copy, { recursive: true });
@@ -103,7 +104,7 @@ describeWithEtcd('a store with a past', () => {
     await desk.kill();
   }, 180_000);
 
-  it('is taken over from the folder of an etcd that was stopped, and not of one that was killed or runs', async () => {
+  it('imports the data directory of a cleanly stopped etcd, but not of a killed or running one', async () => {
     const dataDir = join(folder, 'stopped');
     const source = await start(etcd, dataDir);
     await ctl(source.endpoint, 'put', 'a', 'first');
@@ -120,7 +121,7 @@ describeWithEtcd('a store with a past', () => {
     await desk.kill();
   }, 180_000);
 
-  it('keeps its users: who may not, cannot take a snapshot, nor read what was restored', async () => {
+  it('requires credentials to save a snapshot and to read the restored store', async () => {
     const source = await start(etcd, join(folder, 'guarded'));
     await ctl(source.endpoint, 'put', 'a', 'b');
     await ctl(source.endpoint, 'user', 'add', 'root:secret');
@@ -145,7 +146,7 @@ describeWithEtcd('a store with a past', () => {
     await desk.kill();
   }, 180_000);
 
-  it('begins anew as three members: of etcd, of Frontdesk, and of Frontdesk over what etcdctl restored', async () => {
+  it('restores three-member clusters of etcd, of frontdesk, and of frontdesk via etcdctl', async () => {
     const ways = [
       { tool: 'etcdctl', program: etcd, name: 'etcd' },
       { tool: 'frontdesk', program: frontdeskEtcd, name: 'frontdesk' },

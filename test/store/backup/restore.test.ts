@@ -1,4 +1,5 @@
-// Restoring without any etcd: what goes in comes out, what is not whole is refused, and nothing half made stays behind.
+// Tests restore without etcd: data round-trips, damaged backups are rejected, and a failed restore
+// leaves nothing behind.
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -69,8 +70,8 @@ afterAll(() => {
   fs.rmSync(folder, { recursive: true, force: true });
 });
 
-describe('a snapshot', () => {
-  it('gives a member with the same data, and a new identity by the flags', async () => {
+describe('restoreBackup', () => {
+  it('creates a member with the same data and an identity derived from the flags', async () => {
     const dataDir = join(folder, 'same');
     const restored = await restoreTo(dataDir, { clusterToken: 'another' });
     expect(restored).toMatchObject({ revision: 301, unknownBuckets: [] });
@@ -87,7 +88,7 @@ describe('a snapshot', () => {
     await member.close();
   });
 
-  it('goes on at a higher revision, all before it compacted, when it is bumped', async () => {
+  it('with a revision bump continues at the higher revision and compacts earlier ones', async () => {
     const dataDir = join(folder, 'bumped');
     await restoreTo(dataDir, { bumpRevision: 1_000 });
     const member = await openAt(dataDir);
@@ -103,7 +104,7 @@ describe('a snapshot', () => {
     await member.close();
   });
 
-  it('is refused where one byte of it is another, or missing', async () => {
+  it('rejects a snapshot with a corrupted or missing byte', async () => {
     for (let at = 0; at < whole.length; at += 1_009) {
       const copy = Buffer.from(whole);
       copy[at] = (copy[at] ?? 0) ^ 0x10;
@@ -123,7 +124,7 @@ describe('a snapshot', () => {
     expect(fs.readdirSync(folder).filter((name) => name.startsWith('never'))).toEqual([]);
   });
 
-  it('without its digest is taken only when told so, and then row by row', async () => {
+  it('accepts a snapshot without a digest only with skipHashCheck, and validates each entry', async () => {
     const body = whole.subarray(0, whole.length - 32);
     const bare = join(folder, 'bare');
     fs.writeFileSync(bare, body);
@@ -131,7 +132,7 @@ describe('a snapshot', () => {
       '--skip-hash-check',
     );
     await restoreTo(join(folder, 'from-bare'), { file: bare, skipHashCheck: true });
-    // A row that is whole as bytes but is no row of a store.
+    // Entries that are valid in bbolt but invalid for the store.
     for (const [bucket, key, value] of [
       ['key', 'x', 'y'],
       ['key', '\0\0\0\0\0\0\0\x05_\0\0\0\0\0\0\0\0', 'nonsense'],
@@ -147,7 +148,7 @@ describe('a snapshot', () => {
     expect(fs.existsSync(join(folder, 'never'))).toBe(false);
   });
 
-  it('of a newer etcd says what was left out', async () => {
+  it('reports the unknown buckets of a newer etcd', async () => {
     const body = whole.subarray(0, whole.length - 32);
     const row = { key: bytes('a'), value: bytes('b') };
     const newer = join(folder, 'newer');
@@ -156,7 +157,7 @@ describe('a snapshot', () => {
     expect(restored.unknownBuckets).toEqual(['zones']);
   });
 
-  it('is not restored over something, nor for a member that is not in the list', async () => {
+  it('rejects a non-empty target directory and an invalid initial cluster', async () => {
     const target = join(folder, 'taken');
     fs.mkdirSync(target);
     fs.writeFileSync(join(target, 'precious'), '');
@@ -172,8 +173,8 @@ describe('a snapshot', () => {
   });
 });
 
-describe('a folder whose takeover was cut off', () => {
-  it('between the two renames is put right at the next start', async () => {
+describe('importing an etcd data directory', () => {
+  it('completes at the next start if it was interrupted between the two renames', async () => {
     const dataDir = join(folder, 'cut-off');
     await restoreTo(dataDir);
     fs.renameSync(join(dataDir, 'member'), join(dataDir, 'member.new'));
@@ -184,13 +185,13 @@ describe('a folder whose takeover was cut off', () => {
     await member.close();
   });
 
-  it('is left alone when it is ours, or empty', async () => {
+  it('does nothing for a frontdesk directory or a missing one', async () => {
     expect(await adoptEtcdFolder(join(folder, 'same'))).toBeUndefined();
     expect(await adoptEtcdFolder(join(folder, 'nothing'))).toBeUndefined();
   });
 });
 
-/** The database with one more row, as bbolt would have it, and no digest. */
+/** Returns the bbolt database with one extra entry and without a digest. */
 async function withRow(
   body: Buffer,
   bucket: string,
@@ -212,7 +213,7 @@ async function withRow(
   return Buffer.concat(chunks);
 }
 
-it('ends with the SHA-256 of all before it', () => {
+it('a snapshot ends with the SHA-256 of its contents', () => {
   const digest = createHash('sha256').update(whole.subarray(0, -32)).digest();
   expect(digest.equals(whole.subarray(-32))).toBe(true);
 });

@@ -44,7 +44,7 @@ const schedule = (retention = 2): ScheduledSnapshots =>
     { clock, snapshot: takeSnapshot, onFailed: (error) => failures.push(error) },
   );
 
-/** Lets time pass; resolves when what was due has been done. */
+/** Advances the clock and resolves once the snapshot that became due has been attempted. */
 async function pass(running: ScheduledSnapshots, minutes: number): Promise<void> {
   const taken = new Promise<void>((resolve) => {
     const before = running.status();
@@ -76,7 +76,7 @@ beforeEach(() => {
 });
 
 describe('scheduled snapshots', () => {
-  it('are whole files named by time and revision, the newest of which are kept', async () => {
+  it('are complete files named by time and revision, pruned to the retention count', async () => {
     const running = schedule();
     await pass(running, 0);
     expect(files()).toEqual(['snapshot-20261122T101500.250Z-r2.db']);
@@ -97,7 +97,7 @@ describe('scheduled snapshots', () => {
     });
   });
 
-  it('keep the old ones when one fails, count it, and try again after a minute', async () => {
+  it('keep older files after a failure, count it, and retry after a minute', async () => {
     const running = schedule(1);
     await pass(running, 0);
     failure = new Error('ENOSPC');
@@ -111,7 +111,7 @@ describe('scheduled snapshots', () => {
     await running.stop();
   });
 
-  it('go on from what is in the folder after a restart, and clear away what a crash left', async () => {
+  it('resume from the existing files after a restart and delete partial ones', async () => {
     const first = schedule();
     await pass(first, 0);
     await first.stop();
@@ -133,7 +133,7 @@ describe('scheduled snapshots', () => {
     ]);
   });
 
-  it('end with what is under way when they are stopped', async () => {
+  it('finish the snapshot in progress when stopped', async () => {
     const running = schedule();
     const taken = running.run();
     await running.stop();
@@ -144,7 +144,7 @@ describe('scheduled snapshots', () => {
     expect(files()).toHaveLength(1);
   });
 
-  it('say why where the folder cannot be made', async () => {
+  it('report the error when the directory cannot be created', async () => {
     writeFileSync(snapshots, 'a file');
     const running = schedule();
     await pass(running, 0);

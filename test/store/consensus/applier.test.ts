@@ -20,8 +20,8 @@ const limits = {
   timeoutMs: 1_000,
 };
 
-describe('a snapshot that overtakes entries', () => {
-  it('leaves no change of members behind that the core waits for', () => {
+describe('a snapshot that supersedes queued entries', () => {
+  it('still passes their membership changes to the Raft core', () => {
     const membership = { voters: [1n], learners: [] };
     const machine = openMachine(memoryTables(), { sliceBudget: 100 });
     for (let i = 0; i < 50; i++) apply(machine, command(putOp(`k${i}`)));
@@ -61,7 +61,7 @@ describe('a snapshot that overtakes entries', () => {
     expect(changes).toEqual([]);
     applier.overtaken();
     expect(changes).toEqual(added);
-    // The tables are being replaced: nothing more is written to the old ones.
+    // The backend is being replaced, so nothing more is written to the old one.
     for (const turn of turns.splice(0)) turn();
     expect([turns, machine.appliedIndex]).toEqual([[], first - 1]);
     applier.installed(first + 10, membership);

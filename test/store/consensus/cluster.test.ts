@@ -20,8 +20,8 @@ const three = async (options: TestClusterOptions = {}): Promise<TestCluster> => 
   return cluster;
 };
 
-describe('three members', () => {
-  it('elect one leader, and hold what is written through any of them', async () => {
+describe('a three-member cluster', () => {
+  it('elects one leader and replicates writes made through any member', async () => {
     const c = await three();
     const leader = await c.leader();
     const follower = await c.follower();
@@ -37,7 +37,7 @@ describe('three members', () => {
     expect(new Set([...c.members.values()].map((m) => m.replica.leader)).size).toBe(1);
   });
 
-  it('share entries between the writes of one turn, on followers, too', async () => {
+  it('batches concurrent writes into shared entries, including on followers', async () => {
     const c = await three();
     const follower = await c.follower();
     const before = follower.replica.appliedIndex;
@@ -46,7 +46,7 @@ describe('three members', () => {
     expect(follower.replica.machine.revision).toBe(501);
   });
 
-  it('elect another leader when theirs is gone, which has every acknowledged write', async () => {
+  it('elects a new leader that has every acknowledged write when the leader dies', async () => {
     const c = await three();
     const first = await c.leader();
     for (let i = 0; i < 20; i++) await put(first, `k${i}`, `${i}`);
@@ -55,14 +55,14 @@ describe('three members', () => {
     expect(second.id).not.toBe(first.id);
     await put(second, 'after', 'x');
     expect(read(second, 'k19')).toBe('19');
-    // The one that was away catches up.
+    // The old leader catches up.
     const again = await c.start(first.id);
     await c.caughtUp(first.id);
     expect(read(again, 'after')).toBe('x');
     expect(again.replica.role).toBe('follower');
   });
 
-  it('acknowledge nothing without a majority; what waited goes through when it is back', async () => {
+  it('acknowledges nothing without a quorum and completes pending writes once it returns', async () => {
     const c = await three();
     const leader = await c.leader();
     const others = [...c.members.keys()].filter((id) => id !== leader.id);
@@ -74,7 +74,7 @@ describe('three members', () => {
       (error: unknown) => settled.push(String(error)),
     );
     const writing = put(leader, 'late', 'x').then(() => settled.push('written'));
-    // Pre-votes go unanswered: nobody becomes leader.
+    // Pre-votes get no response, so no leader is elected.
     const { term } = leader.replica;
     await c.until(() => leader.replica.role === 'pre-candidate');
     expect([settled, leader.replica.term]).toEqual([[], term]);
@@ -85,7 +85,7 @@ describe('three members', () => {
     expect(read(await c.leader(), 'late')).toBe('x');
   });
 
-  it('move the leadership when asked, and when the leader stops in peace', async () => {
+  it('transfers leadership on request and on graceful shutdown', async () => {
     const c = await three();
     const first = await c.leader();
     const second = await c.follower();
@@ -97,11 +97,11 @@ describe('three members', () => {
     await second.replica.stop();
     c.members.delete(second.id);
     const third = await c.leader();
-    // One election, asked for: nobody had to notice a silence.
+    // The transfer takes exactly one election and needs no timeout.
     expect(third.replica.term).toBe(term + 1);
   });
 
-  it('go on as who they were, whatever is asked for at a restart', async () => {
+  it('keeps its identity and membership on restart, whatever the start options', async () => {
     const c = await three();
     await put(await c.leader(), 'a');
     for (const id of [1n, 2n, 3n]) await c.kill(id);
@@ -113,8 +113,8 @@ describe('three members', () => {
   });
 });
 
-describe('a changing cluster', () => {
-  it('takes in a learner by a snapshot, makes it a voter, and lets a removed one go', async () => {
+describe('membership changes', () => {
+  it('add a learner by snapshot, promote it, and notify a removed member', async () => {
     const c = await three();
     await put(await c.leader(), 'before', 'x');
     const context = bytes('{"name":"four"}');
@@ -133,7 +133,7 @@ describe('a changing cluster', () => {
     await put(fourth, 'after', 'y');
   });
 
-  it('lets a leader remove itself: it goes when another leads', async () => {
+  it('let a leader remove itself and step down', async () => {
     const c = await three();
     const leader = await c.leader();
     await c.changeMembers({ type: 'remove', member: leader.id, context: bytes('') });
@@ -143,7 +143,7 @@ describe('a changing cluster', () => {
     await put(await c.leader(), 'after', 'y');
   });
 
-  it('refuses changes on followers, and two at once', async () => {
+  it('are rejected on followers and while another is pending', async () => {
     const c = await three();
     const follower = await c.follower();
     const change = { type: 'add-learner', member: 4n, context: bytes('{}') } as const;
@@ -160,8 +160,8 @@ describe('a changing cluster', () => {
   });
 });
 
-describe('questions between members', () => {
-  it('are answered, errors by their code; strangers may only ask who is there', async () => {
+describe('peer requests', () => {
+  it('return replies and error codes, and let non-members request only the member list', async () => {
     const members = { type: 'members', clusterId: 0xc1n, members: [] } as const;
     const c = await three({
       answer: (id, request) => {
@@ -192,8 +192,8 @@ describe('questions between members', () => {
   });
 });
 
-describe('a write nobody can vouch for', () => {
-  it('ends with an error that says it may have happened', async () => {
+describe('a write whose outcome is unknown', () => {
+  it('fails with a timeout error', async () => {
     const c = await three({ limits: { timeoutBaseMs: 0 } });
     const leader = await c.leader();
     for (const id of [1n, 2n, 3n]) if (id !== leader.id) await c.kill(id);

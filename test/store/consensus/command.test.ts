@@ -9,7 +9,7 @@ import {
   encodeCommand,
 } from '../../../store/consensus/command.js';
 
-it('stops at commands that a newer version wrote', () => {
+it('rejects commands written by a newer version', () => {
   const entry = encodeBatch({ nonce: 0.5, sequence: 1 }, []);
   expect(decodeCommands(entry)).toEqual([]);
   entry[15] = 1;
@@ -74,13 +74,13 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   fc.record({ type: fc.constant('lease-revoke' as const), id: leaseId }),
 );
 
-/** Buffers and byte arrays with the same content are the same here. */
+/** Normalizes values so that a Buffer equals a Uint8Array with the same content. */
 const plain = (value: unknown): unknown =>
   JSON.parse(
     JSON.stringify(value, (_key, inner: unknown) => {
       if (typeof inner === 'bigint') return `${inner}n`;
       if (inner instanceof Uint8Array) return `bytes ${Buffer.from(inner).toString('hex')}`;
-      // A Buffer is asked for its toJSON before the replacer sees it.
+      // JSON.stringify calls a Buffer's toJSON before the replacer.
       if (
         typeof inner === 'object' &&
         inner !== null &&
@@ -93,7 +93,7 @@ const plain = (value: unknown): unknown =>
     }),
   );
 
-it('decodes every command to what was encoded, so all members apply the same', () => {
+it('round-trips every command', () => {
   fc.assert(
     fc.property(
       fc.array(command, { maxLength: 5 }),

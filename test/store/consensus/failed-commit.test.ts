@@ -1,10 +1,10 @@
-// The tables follow the log in the background: their disk may fail when nobody asks for anything any more.
+// The backend commits in the background, so a commit can fail while no request is in flight.
 import { expect, it } from '@jest/globals';
 import { memoryTablesHome } from '../../../store/consensus/backend-storage.js';
 import { memoryTables } from '../../../store/backend/backend.js';
 import { put, TestCluster } from './test-cluster.js';
 
-it('ends the member without a further write', async () => {
+it('a failed background commit is fatal even if no further write arrives', async () => {
   const tables = memoryTables();
   const disk = { isFull: false };
   const commit = tables.commit.bind(tables);

@@ -15,8 +15,8 @@ const limits = {
 };
 const big = command(putOp('k', 'v'.repeat(100_000)));
 
-describe('requests that wait for their apply', () => {
-  it('are refused above so many bytes, until others have been answered', async () => {
+describe('pending proposals', () => {
+  it('are rejected above the byte limit until earlier ones settle', async () => {
     const clock = new ManualClock();
     const proposals = new Proposals(limits, clock, () => 0.5);
     const waiting = [proposals.add(big), proposals.add(big)];
@@ -29,7 +29,7 @@ describe('requests that wait for their apply', () => {
     await expect(later).rejects.toMatchObject({ code: 'stopped' });
   });
 
-  it('do not time out with one that has waited longer for a leader', async () => {
+  it('do not time out together with an older one that waited for a leader', async () => {
     const clock = new ManualClock();
     const proposals = new Proposals(limits, clock, () => 0.5);
     const old = proposals.add(command(putOp('old')));

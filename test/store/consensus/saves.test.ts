@@ -1,11 +1,11 @@
-// The log is saved one batch after the other: the core is told of each in the order in which it handed them out.
+// WAL batches are saved one at a time, so that the core sees them complete in the order issued.
 import { expect, it } from '@jest/globals';
 import type { LogDisk, LogFile } from '../../../store/consensus/wal/disk.js';
 import { put, TestCluster } from './test-cluster.js';
 
 const syncTurns = 5;
 
-/** A disk that takes some turns of the event loop for each sync, and notes the most that ran at a time. */
+/** Delays each fsync by several event-loop iterations and records the peak concurrency. */
 class SlowDisks {
   atOnce = 0;
 
@@ -29,7 +29,7 @@ class SlowDisks {
   }
 }
 
-it('saves one batch at a time, also when the next is asked for while a round begins', async () => {
+it('saves one batch at a time, even if a write is proposed while a Ready is being processed', async () => {
   const disks = new SlowDisks();
   const cluster = new TestCluster([1n, 2n, 3n], { diskOf: (disk) => disks.of(disk) });
   try {
@@ -38,7 +38,7 @@ it('saves one batch at a time, also when the next is asked for while a round beg
     const { peers } = leader;
     const send = peers.send.bind(peers);
     const writes: Promise<unknown>[] = [];
-    // As the loss of a message does, which a link to a member that is gone tells at once.
+    // Re-enter the driver from send(), as a link to a dead member does when it reports a loss.
     peers.send = (messages) => {
       if (writes.length < 20) writes.push(put(leader, `k${writes.length}`));
       send(messages);

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { SnapshotRetries } from '../../../store/consensus/snapshot/retries.js';
 
-it('a snapshot that fails again and again is sent ever more rarely, until one arrives', () => {
+it('SnapshotRetries backs off exponentially per member and resets on success', () => {
   const retries = new SnapshotRetries();
   const waitsMs = Array.from({ length: 9 }, () => retries.failed(1n));
   expect(waitsMs).toEqual([500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000, 30_000]);

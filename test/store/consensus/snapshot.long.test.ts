@@ -17,14 +17,14 @@ afterEach(async () => {
   cluster = undefined;
 });
 
-/** A log so short that a member that was away cannot do without a snapshot. */
+/** Retains so few entries that a lagging member needs a snapshot. */
 const shortLog = { trailingEntries: 3, trailingBytes: 1 << 20, compactEveryEntries: 5 };
 
 const writeMany = async (member: TestMember, from: number, count: number): Promise<void> => {
   for (let i = from; i < from + count; i++) await put(member, `k${i % 7}`, `${i}`);
 };
 
-/** Until the leader's log no longer has what comes after `index`. */
+/** Writes until the leader has compacted the entry after `index`. */
 const writePast = async (
   c: TestCluster,
   index: number,
@@ -53,7 +53,7 @@ const hashes = async (c: TestCluster): Promise<Set<number>> => {
 };
 
 describe('a member that fell behind', () => {
-  it('gets a snapshot; its watches go on without gap or double', async () => {
+  it('receives a snapshot, and its watches continue without gaps or duplicates', async () => {
     cluster = new TestCluster([1n, 2n, 3n], { limits: shortLog });
     const c = cluster;
     await c.startAll();
@@ -68,7 +68,7 @@ describe('a member that fell behind', () => {
     const following = (async () => {
       for await (const batch of synced) seen.push(batch);
     })();
-    // Cut off, but alive: its watchers wait meanwhile.
+    // Partitioned but running, so its watches stay open.
     behind.network.isCut = true;
     await writePast(c, behind.replica.appliedIndex);
     const before = behind.replica.machine.revision;
@@ -90,7 +90,7 @@ describe('a member that fell behind', () => {
     await following;
   });
 
-  it('has leases and alarms of the snapshot', async () => {
+  it('restores leases and alarms from the snapshot', async () => {
     cluster = new TestCluster([1n, 2n, 3n], { limits: shortLog });
     const c = cluster;
     await c.startAll();
@@ -112,8 +112,8 @@ describe('a member that fell behind', () => {
   });
 });
 
-describe('a snapshot of what a member has already', () => {
-  it('is not read, but shown to the core, which tells the leader how far the member is', async () => {
+describe('a snapshot that the member does not need', () => {
+  it("is not read, but is passed to the core so that the leader learns the member's index", async () => {
     const machine = openMachine(memoryTables());
     for (let i = 0; i < 5; i++) apply(machine, command(putOp('k')));
     const home = memoryTablesHome();
@@ -133,7 +133,7 @@ describe('a snapshot of what a member has already', () => {
 });
 
 describe('a crash while a snapshot is installed', () => {
-  /** Dies at one of its steps, before or after it is done. */
+  /** Wraps backend storage so that it crashes before or after one of its steps. */
   const dyingHome = (
     home: TablesHome,
     { step, after, died }: { step: keyof TablesHome; after: boolean; died: () => void },
@@ -164,10 +164,10 @@ describe('a crash while a snapshot is installed', () => {
   const points = [
     ['before anything is staged', 'stage', false],
     ['while rows are staged', 'stage', true],
-    ['before it is sealed', 'seal', false],
-    ['when it is sealed', 'seal', true],
-    ['when the log has its mark', 'adopt', false],
-    ['when it has taken its place', 'adopt', true],
+    ['before it is finalized', 'seal', false],
+    ['after it is finalized', 'seal', true],
+    ['after the WAL records it', 'adopt', false],
+    ['after it replaces the backend', 'adopt', true],
   ] as const;
   it.each(points)('%s leaves a member that starts and catches up', async (_name, step, after) => {
     let dying: bigint | undefined;
@@ -204,7 +204,7 @@ describe('a crash while a snapshot is installed', () => {
   });
 });
 
-describe('the bytes of a snapshot', () => {
+describe('the snapshot stream', () => {
   const chunksOf = async (): Promise<Uint8Array[]> => {
     const tables = memoryTables();
     await tables.commit([
@@ -227,13 +227,13 @@ describe('the bytes of a snapshot', () => {
     return rows;
   };
 
-  it('give back the rows of every table', async () => {
+  it('round-trips the entries of every bucket', async () => {
     const chunks = await chunksOf();
     expect(chunks).toHaveLength(4);
     expect(await rowsOf(chunks)).toEqual(['key a', 'key b', 'meta c']);
   });
 
-  it('are refused when anything is missing, changed or too much', async () => {
+  it('is rejected if data is missing, corrupted or appended', async () => {
     const chunks = await chunksOf();
     await expect(rowsOf(chunks.slice(0, -1))).rejects.toThrow(/truncated/);
     await expect(rowsOf([...chunks.slice(1)])).rejects.toThrow(/wrong number of entries/);

@@ -1,4 +1,4 @@
-// Members in one process, each with its own folder, log, tables and gRPC listener on a free port.
+// An in-process cluster. Each member has its own data directory, WAL, backend and peer listener.
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ export interface TestMember {
   readonly peers: Peers;
   readonly network: { isCut: boolean };
   readonly folder: string;
-  /** What was thrown at `fatal`. */
+  /** The errors passed to `fatal`. */
   readonly fatal: unknown[];
 }
 
@@ -53,7 +53,7 @@ export class TestCluster {
     for (const id of this.#voters) await this.start(id);
   }
 
-  /** Its folder decides: a first start, or a restart. */
+  /** Starts a member, or restarts it if its data directory exists. */
   async start(id: bigint, how: 'found' | 'join' = 'found'): Promise<TestMember> {
     const folder = join(this.root, id.toString());
     const peers = new Peers({ listenUrls: ['http://127.0.0.1:0'], clock: systemClock });
@@ -94,7 +94,7 @@ export class TestCluster {
     return member;
   }
 
-  /** As a kill: nothing is flushed or handed over beyond what the disk has. */
+  /** Simulates a crash: nothing is flushed and leadership is not transferred. */
   async kill(id: bigint): Promise<void> {
     const member = this.get(id);
     this.members.delete(id);
@@ -118,13 +118,13 @@ export class TestCluster {
     );
   }
 
-  /** Looks again every few milliseconds until there is an answer. */
+  /** Polls until `find` returns a value. */
   async until<T>(find: () => T | undefined | false): Promise<T> {
     const deadline = performance.now() + 15_000;
     for (;;) {
       const found = find();
       if (found !== undefined && found !== false) return found;
-      if (performance.now() > deadline) throw new Error(`waited in vain for ${find.toString()}`);
+      if (performance.now() > deadline) throw new Error(`timed out waiting for ${find.toString()}`);
       await new Promise((resolve) =>
         systemClock.after(5, () => {
           resolve(undefined);
@@ -154,7 +154,7 @@ export class TestCluster {
     for (const { replica } of this.members.values()) replica.refreshPeers();
   }
 
-  /** Ports are known once their members listen: whoever is running is where it says. */
+  /** Supplies the running members' actual URLs, since ports are known only after they listen. */
   #placed(inner: Transport): Transport {
     return {
       ...inner,
@@ -180,7 +180,7 @@ const infoOf = (id: bigint): MemberInfo => ({
 
 const rowOf = (id: bigint): TableWrite => memberRow(infoOf(id));
 
-/** The transport of a member whose cable can be pulled. */
+/** Wraps a transport so that the test can disconnect it. */
 function cuttable(inner: Transport, network: { readonly isCut: boolean }): Transport {
   const cut = (): Promise<never> => Promise.reject(new Error('the network is cut'));
   return {
@@ -226,7 +226,7 @@ export const putCommand = (key: string, value: string): Command => ({
 export const put = ({ replica }: TestMember, key: string, value = 'v'): Promise<CommandResult> =>
   replica.propose(putCommand(key, value));
 
-/** Local state. */
+/** Reads a key from the member's local state. */
 export const read = ({ replica }: TestMember, key: string): string | undefined => {
   const [kv] = replica.machine.reader.range({ key: bytes(key) }).kvs;
   return kv && Buffer.from(kv.value).toString();

@@ -63,7 +63,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: of('transfer-leader'), ...envelope, transferee: id }),
 );
 
-it('gives back every message of a frame', () => {
+it('round-trips every message of a frame', () => {
   fc.assert(
     fc.property(fc.array(message, { maxLength: 5 }), (messages) => {
       expect(decodeMessages(encodeMessages(messages))).toEqual(messages);
@@ -71,7 +71,7 @@ it('gives back every message of a frame', () => {
   );
 });
 
-it('refuses a frame that is cut off or made up', () => {
+it('rejects a truncated frame and an unknown message type', () => {
   const append: Message = {
     type: 'append',
     from: 1n,

@@ -59,7 +59,7 @@ const start = async (
 const until = async (isTrue: () => boolean): Promise<void> => {
   const deadline = performance.now() + 10_000;
   while (!isTrue()) {
-    if (performance.now() > deadline) throw new Error(`waited in vain for ${isTrue.toString()}`);
+    if (performance.now() > deadline) throw new Error(`timed out waiting for ${isTrue.toString()}`);
     await new Promise((resolve) =>
       systemClock.after(5, () => {
         resolve(undefined);
@@ -88,8 +88,8 @@ async function* chunksOf(...texts: string[]): AsyncGenerator<Uint8Array> {
   for (const text of texts) yield Buffer.from(text);
 }
 
-describe('peers', () => {
-  it('carry messages, batches, questions and snapshots', async () => {
+describe('the peer transport', () => {
+  it('carries Raft messages, forwarded batches, requests and snapshots', async () => {
     const one = await start({ clusterId: 5n, memberId: 1n });
     const two = await start({ clusterId: 5n, memberId: 2n });
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
@@ -103,7 +103,7 @@ describe('peers', () => {
     expect(two.heard.chunks).toEqual(['a', 'b']);
   });
 
-  it('say when a snapshot failed, on either side', async () => {
+  it('reports a snapshot failure on either side', async () => {
     const one = await start({ clusterId: 5n, memberId: 1n });
     const refusing = { snapshot: () => Promise.reject(new Error('no room')) };
     const two = await start({ clusterId: 5n, memberId: 2n }, {}, refusing);
@@ -117,7 +117,7 @@ describe('peers', () => {
     await expect(one.peers.sendSnapshot(snapshot, broken())).rejects.toThrow();
   });
 
-  it('refuse another cluster, a message meant for somebody else, and tell a removed member', async () => {
+  it('rejects a wrong cluster ID or recipient, and notifies a removed member', async () => {
     const two = await start({ clusterId: 5n, memberId: 2n });
     const stranger = await start({ clusterId: 6n, memberId: 1n });
     stranger.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
@@ -134,7 +134,7 @@ describe('peers', () => {
     expect(two.heard.messages).toEqual([]);
   });
 
-  it('answer who has called, be he new here or somewhere else by now', async () => {
+  it('uses the inbound connection of a peer that is new or has moved', async () => {
     const two = await start({ clusterId: 5n, memberId: 2n });
     const [nowhere = 0] = await freePorts(1);
     two.peers.setPeers([{ id: 1n, urls: [`http://127.0.0.1:${nowhere}`] }], []);
@@ -147,7 +147,7 @@ describe('peers', () => {
     expect(two.peers.activeSince(3n)).toBeUndefined();
   });
 
-  it('take nothing from a member that was up before and comes with an empty log', async () => {
+  it('rejects a previously started member that returns with an empty log', async () => {
     const two = await start({ clusterId: 5n, memberId: 2n });
     const one = await start({ clusterId: 5n, memberId: 1n }, {}, { isEmpty: () => true });
     one.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
@@ -161,7 +161,7 @@ describe('peers', () => {
     expect(two.heard.messages).toHaveLength(1);
   });
 
-  it('find a peer that was away, and one with several URLs at the one that works', async () => {
+  it('reconnects to a restarted peer and fails over between its URLs', async () => {
     const one = await start({ clusterId: 5n, memberId: 1n });
     const two = await start({ clusterId: 5n, memberId: 2n });
     one.peers.setPeers([{ id: 2n, urls: ['http://127.0.0.1:1', two.url] }], []);
@@ -178,36 +178,33 @@ describe('peers', () => {
     });
   });
 
-  it.each(['silent', 'garbled'] as const)(
-    'give up a connection that is %s, and dial anew',
-    async (fault) => {
-      const two = await start({ clusterId: 5n, memberId: 2n });
-      const port = await FaultyPort.open(Number(new URL(two.url).port), fault);
-      const one = await start({ clusterId: 5n, memberId: 1n }, { electionMs: 100 });
-      one.peers.setPeers([{ id: 2n, urls: [port.url] }], []);
-      await until(() => port.ended > 1);
-      port.fault = undefined;
-      await until(() => {
-        one.peers.send([heartbeat(2n)]);
-        return two.heard.messages.length > 0;
-      });
-      // Now in the middle of its life.
-      port.fault = fault;
-      await until(() => {
-        one.peers.send([heartbeat(2n)]);
-        return one.peers.activeSince(2n) === undefined;
-      });
-      port.fault = undefined;
-      const { length } = two.heard.messages;
-      await until(() => {
-        one.peers.send([heartbeat(2n)]);
-        return two.heard.messages.length > length;
-      });
-      port.close();
-    },
-  );
+  it.each(['silent', 'garbled'] as const)('drops a %s connection and redials', async (fault) => {
+    const two = await start({ clusterId: 5n, memberId: 2n });
+    const port = await FaultyPort.open(Number(new URL(two.url).port), fault);
+    const one = await start({ clusterId: 5n, memberId: 1n }, { electionMs: 100 });
+    one.peers.setPeers([{ id: 2n, urls: [port.url] }], []);
+    await until(() => port.ended > 1);
+    port.fault = undefined;
+    await until(() => {
+      one.peers.send([heartbeat(2n)]);
+      return two.heard.messages.length > 0;
+    });
+    // Repeat on an established connection.
+    port.fault = fault;
+    await until(() => {
+      one.peers.send([heartbeat(2n)]);
+      return one.peers.activeSince(2n) === undefined;
+    });
+    port.fault = undefined;
+    const { length } = two.heard.messages;
+    await until(() => {
+      one.peers.send([heartbeat(2n)]);
+      return two.heard.messages.length > length;
+    });
+    port.close();
+  });
 
-  it('do not wait for a silent one when they stop', async () => {
+  it('stops without waiting for an unresponsive peer', async () => {
     const port = await FaultyPort.open(1, 'silent');
     const one = await start({ clusterId: 5n, memberId: 1n }, { electionMs: 1e9 });
     one.peers.setPeers([{ id: 2n, urls: [port.url] }], []);
@@ -217,7 +214,7 @@ describe('peers', () => {
     port.close();
   });
 
-  it('give their port back when they are stopped while they begin to listen', async () => {
+  it('releases its port when stopped during startup', async () => {
     const [port] = await freePorts(1);
     const listenUrls = [`http://127.0.0.1:${port!}`];
     const starting = start({ clusterId: 7n, memberId: 1n }, { listenUrls });
@@ -226,7 +223,7 @@ describe('peers', () => {
     await start({ clusterId: 7n, memberId: 1n }, { listenUrls });
   });
 
-  it('speak TLS, and let in only those with a certificate when asked to', async () => {
+  it('supports TLS and enforces client certificates when configured', async () => {
     const validity = {
       notBeforeMs: Date.parse('2020-01-01T00:00:00Z'),
       notAfterMs: Date.parse('2200-01-01T00:00:00Z'),
@@ -264,14 +261,14 @@ describe('peers', () => {
     );
     one.peers.setPeers([{ id: 4n, urls: [four.url] }], []);
     expect(await one.peers.ask(4n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
-    // Both sides look at the other one's certificate.
+    // Each side verifies the other's certificate.
     four.peers.setPeers([{ id: 2n, urls: [two.url] }], []);
     await expect(four.peers.ask(2n, { type: 'lease-ids' }, 2_000)).rejects.toMatchObject({
       code: 'timeout',
     });
   });
 
-  it('trust each other through an intermediate CA without its root', async () => {
+  it('trusts an intermediate CA without its root', async () => {
     const ca = Buffer.from(team.certificate);
     const pem = ({ cert, key }) => ({ cert: Buffer.from(cert), key: Buffer.from(key), ca });
     const listenTls = { ...pem(serverOf(team)), trustedCa: ca, clientCertAuth: true };
@@ -281,7 +278,7 @@ describe('peers', () => {
     expect(await one.peers.ask(2n, { type: 'lease-ids' }, 8_000)).toEqual({ type: 'none' });
   });
 
-  it('meet at socket files', async () => {
+  it('connects over Unix sockets', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'frontdesk-peers-'));
     const listenUrls = [`unix://${folder}/two:1`];
     const two = await start({ clusterId: 5n, memberId: 2n }, { listenUrls });

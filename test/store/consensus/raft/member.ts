@@ -1,5 +1,5 @@
-// A member as the raft tests run it: the core, a disk that may lose what was not saved, and a state machine
-// that lists what it applied. It is the smallest honest driver: cluster.test-side code only moves messages.
+// A minimal driver for the Raft tests: the core, a disk that can lose unsaved data, and a state
+// machine that lists the applied entries. The tests only need to deliver messages.
 
 import { Raft } from '../../../../store/consensus/raft/raft.js';
 import { decodeConfChange } from '../../../../store/consensus/raft/membership.js';
@@ -15,7 +15,7 @@ import type {
   StableLog,
 } from '../../../../store/consensus/raft/message.js';
 
-/** What a member's state machine is: every applied entry, in order. */
+/** The state machine's state: every applied entry, in order. */
 export type State = readonly Entry[];
 
 export interface Checkpoint {
@@ -32,7 +32,7 @@ export class MemoryDisk implements StableLog {
   private startIndex = 0;
   private startTerm = 0;
 
-  /** The first members start at index 1, which stands for their membership; a joiner starts from nothing. */
+  /** Initial members start at index 1, which represents their membership. A joiner starts empty. */
   constructor(membership?: Membership) {
     const mark = membership
       ? { index: 1, term: 1, membership }
@@ -78,7 +78,7 @@ export class MemoryDisk implements StableLog {
     if (save.hardState) this.hardState = save.hardState;
   }
 
-  /** A crash in the middle of a save: some of the entries got there, the hard state did not. */
+  /** Simulates a crash during a save: some entries were persisted, but the hard state was not. */
   tear(save: Save, entryCount: number): void {
     if (!save.snapshot) this.writeEntries(save.entries.slice(0, entryCount));
   }
@@ -113,7 +113,7 @@ export class MemoryDisk implements StableLog {
   }
 }
 
-/** A snapshot message travels with the state it stands for. */
+/** A message and, for a snapshot, the state that it carries. */
 export interface Parcel {
   readonly message: Message;
   readonly checkpoint?: Checkpoint;
@@ -121,7 +121,7 @@ export interface Parcel {
 
 export interface ReadAnswer {
   readonly id: bigint;
-  /** Undefined: dropped. */
+  /** Undefined if the read was dropped. */
   readonly index: number | undefined;
 }
 
@@ -149,7 +149,7 @@ export class Member {
   readonly disk: MemoryDisk;
   state: Entry[];
   readonly reads: ReadAnswer[] = [];
-  /** Readies handed out whose save has not finished, oldest first. */
+  /** The Readies whose save has not finished, oldest first. */
   readonly unsaved: Ready[] = [];
   onReady: (ready: Ready) => void = () => undefined;
   private applied: { index: number; term: number };
@@ -181,7 +181,7 @@ export class Member {
     this.raft.step(message);
   }
 
-  /** Takes every Ready there is; gives back what may leave at once. */
+  /** Processes every available Ready and returns the messages that can be sent immediately. */
   collect(): Parcel[] {
     const leaving: Parcel[] = [];
     for (let ready = this.raft.takeReady(); ready; ready = this.raft.takeReady()) {
@@ -196,7 +196,7 @@ export class Member {
     return leaving;
   }
 
-  /** The oldest save reaches the disk. */
+  /** Completes the oldest save and returns the messages that were waiting for it. */
   finishSave(): Parcel[] {
     const ready = this.unsaved.shift();
     if (!ready) return [];
@@ -209,7 +209,7 @@ export class Member {
     return ready.sendAfterSave.map((message) => this.pack(message));
   }
 
-  /** The state machine's own durable copy, as far as it has got. */
+  /** Persists the state machine at its applied index. */
   saveCheckpoint(): void {
     const mark = { ...this.applied, membership: this.raft.membership };
     this.disk.checkpoint = { mark, state: [...this.state] };

@@ -1,5 +1,5 @@
-// Rules of the Raft paper (Ongaro and Ousterhout, 2014) and Ongaro's dissertation, one test each, on a single
-// core: messages in, effects out. How members play together is in the transcripts.
+// Tests the rules of the Raft paper (Ongaro and Ousterhout, 2014) and Ongaro's dissertation, one
+// per test, on a single core. The transcripts cover interactions between members.
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
@@ -70,18 +70,18 @@ beforeEach(() => {
 });
 
 describe('§5.1 terms', () => {
-  it('a member takes over a higher term it hears of', () => {
+  it('a member adopts a higher term', () => {
     receive(2n, 7, { type: 'heartbeat', commit: 1, readContext: 0n });
     expect(member.raft.term).toBe(7);
   });
 
-  it('a leader that hears of a higher term becomes a follower', () => {
+  it('a leader that sees a higher term becomes a follower', () => {
     lead();
     receive(2n, 3, { type: 'heartbeat-reply', readContext: 0n });
     expect([member.raft.role, member.raft.term]).toEqual(['follower', 3]);
   });
 
-  it('a request of an old term changes nothing', () => {
+  it('a request with a stale term changes nothing', () => {
     receive(2n, 3, append([1, 1], [entry(2, 3)]));
     receive(3n, 2, append([1, 1], [entry(2, 2)]));
     expect(member.disk.term(2)).toBe(3);
@@ -89,7 +89,7 @@ describe('§5.1 terms', () => {
 });
 
 describe('§5.2 leader election', () => {
-  it('everyone starts as a follower', () => {
+  it('a member starts as a follower', () => {
     expect(member.raft.role).toBe('follower');
   });
 
@@ -104,7 +104,7 @@ describe('§5.2 leader election', () => {
     ]);
   });
 
-  it('a candidate votes for itself in a new term and asks all others', () => {
+  it('a candidate votes for itself in a new term and requests votes from all others', () => {
     member.raft.campaign();
     settle();
     receive(3n, 2, { type: 'pre-vote-reply', ...granted });
@@ -115,7 +115,7 @@ describe('§5.2 leader election', () => {
     ]);
   });
 
-  it.each([1, 2, 3, 4, 5])('of %i voters, a majority of votes is needed', (count) => {
+  it.each([1, 2, 3, 4, 5])('a candidate needs a majority of %i voters', (count) => {
     const ids = Array.from({ length: count }, (_, i) => BigInt(i + 1));
     start(usualSettings, new MemoryDisk({ voters: ids, learners: [] }));
     member.raft.campaign();
@@ -130,7 +130,7 @@ describe('§5.2 leader election', () => {
     expect(member.raft.role).toBe('leader');
   });
 
-  it('one vote in a term, first come first served, also after a restart', () => {
+  it('a member votes once per term, first come first served, even across a restart', () => {
     receive(2n, 2, vote([1, 1]));
     expect(sent[0]).toMatchObject({ type: 'vote-reply', granted: true });
     start(usualSettings, member.disk);
@@ -140,7 +140,7 @@ describe('§5.2 leader election', () => {
     expect(sent[0]).toMatchObject({ type: 'vote-reply', granted: true });
   });
 
-  it('a vote leaves only after it is on disk', () => {
+  it('a vote is sent only after it is persisted', () => {
     member.receive({ message: { from: 2n, to: 1n, term: 2, ...vote([1, 1]) } });
     expect(member.collect()).toEqual([]);
     expect(member.finishSave().map(({ message }) => message.type)).toEqual(['vote-reply']);
@@ -154,7 +154,7 @@ describe('§5.2 leader election', () => {
     expect([member.raft.role, member.raft.leader]).toEqual(['follower', 3n]);
   });
 
-  it('election timeouts are spread over one to two times the base', () => {
+  it('election timeouts are randomized between one and two times the base', () => {
     const random = seededRandom(1);
     const seen = new Set<number>();
     for (let run = 0; run < 500; run++) {
@@ -177,7 +177,7 @@ describe('§5.3 log replication', () => {
     expect(sent[0]).toMatchObject({ type: 'append', to: 2n, prevIndex: 2, prevTerm: 2, commit: 2 });
   });
 
-  it('an entry on a majority is committed and applied, with all before it', () => {
+  it('an entry replicated on a majority is committed and applied with all earlier ones', () => {
     lead();
     member.raft.propose(payload);
     settle();
@@ -191,31 +191,31 @@ describe('§5.3 log replication', () => {
     expect(member.state.map(({ index }) => index)).toEqual([2, 3]);
   });
 
-  it('a follower refuses entries whose predecessor it lacks, and says where it ends', () => {
+  it('a follower rejects entries whose predecessor it lacks and hints at its last entry', () => {
     receive(2n, 3, append([1, 1], [entry(2, 2)]));
     receive(2n, 3, append([3, 9], [entry(10, 3)]));
     expect(sent[0]).toMatchObject({ rejected: true, index: 9, hintIndex: 2, hintTerm: 2 });
   });
 
-  it('conflicting entries and all after them give way to the leader’s', () => {
+  it('a follower replaces a conflicting entry and all that follow it', () => {
     receive(2n, 2, append([1, 1], [entry(2, 2), entry(3, 2), entry(4, 2)]));
     receive(3n, 3, append([2, 2], [entry(3, 3)]));
     expect([member.disk.lastIndex, member.disk.term(3)]).toEqual([3, 3]);
   });
 
-  it('an old append that matches removes nothing after it', () => {
+  it('a stale matching append does not truncate the log', () => {
     receive(2n, 2, append([1, 1], [entry(2, 2), entry(3, 2)]));
     receive(2n, 2, append([1, 1], [entry(2, 2)]));
     expect(member.disk.lastIndex).toBe(3);
   });
 
-  it('only what is known to match is committed, whatever commit index the append carries', () => {
+  it("a follower commits only entries known to match, whatever the leader's commit index", () => {
     receive(2n, 2, append([1, 1], [entry(2, 2), entry(3, 2)]));
     receive(2n, 2, append([1, 1], [entry(2, 2)], 3));
     expect(member.raft.commit).toBe(2);
   });
 
-  it('an acknowledgement leaves only after the entries are on disk', () => {
+  it('an append is acknowledged only after its entries are persisted', () => {
     const body = append([1, 1], [entry(2, 2)]);
     member.receive({ message: { from: 2n, to: 1n, term: 2, ...body } });
     expect(member.collect()).toEqual([]);
@@ -238,7 +238,7 @@ describe('§5.4 safety', () => {
     expect(sent[0]).toMatchObject({ type: 'vote-reply', granted: isGranted });
   });
 
-  it('§5.4.2 an entry of an earlier term is committed only with one of the own term', () => {
+  it('§5.4.2 an entry of an earlier term commits only with one of the current term', () => {
     receive(3n, 1, append([1, 1], [entry(2, 1)]));
     start(usualSettings, member.disk);
     lead();
@@ -255,7 +255,7 @@ describe('§5.4 safety', () => {
     expect(member.disk.lastIndex).toBe(3);
   });
 
-  it('§5.4.3 a leader that lacks what is committed here stops this member', () => {
+  it('§5.4.3 a member aborts if the leader contradicts a committed entry', () => {
     receive(2n, 2, append([1, 1], [entry(2, 2), entry(3, 2)], 3));
     expect(() => {
       receive(3n, 3, append([1, 1], [entry(2, 3)]));
@@ -265,13 +265,13 @@ describe('§5.4 safety', () => {
     }).toThrow('has an entry 3 of term 3, where one of term 2 is committed here');
   });
 
-  it('§5.4.3 a leader that knows of commits this member has lost stops it', () => {
+  it('§5.4.3 a member aborts if it has lost entries that the leader reports as committed', () => {
     expect(() => {
       receive(3n, 3, { type: 'heartbeat', commit: 9, readContext: 0n });
     }).toThrow('the cluster counts on entry 9');
   });
 
-  it('two leaders in one term stop this member (Election Safety)', () => {
+  it('a member aborts on seeing two leaders in one term (Election Safety)', () => {
     receive(2n, 2, append([1, 1], []));
     expect(() => {
       receive(3n, 2, append([1, 1], []));
@@ -280,7 +280,7 @@ describe('§5.4 safety', () => {
 });
 
 describe('dissertation', () => {
-  it('§4.2.3 who hears a leader does not vote, unless the leader asked for the election', () => {
+  it('§4.2.3 a member with an active leader votes only in a leadership transfer', () => {
     receive(2n, 2, append([1, 1], []));
     receive(3n, 3, vote([2, 9]));
     expect([sent, member.raft.term]).toEqual([[], 2]);
@@ -295,7 +295,7 @@ describe('dissertation', () => {
     expect(sent[0]).toMatchObject({ type: 'vote-reply', granted: true });
   });
 
-  it('§4.1 nobody campaigns with a committed membership change it has not applied', () => {
+  it('§4.1 a member does not campaign with an unapplied committed membership change', () => {
     const change = { type: 'add-learner', member: 4n, context: new Uint8Array(0) } as const;
     const data = encodeConfChange(change);
     const conf: Entry = { index: 2, term: 2, type: 'conf-change', data };
@@ -308,7 +308,7 @@ describe('dissertation', () => {
     expect(restarted.raft.role).toBe('pre-candidate');
   });
 
-  it('§10.2.1 a leader may commit by its followers’ disks, but applies only what it saved', () => {
+  it('§10.2.1 a leader can commit on follower acknowledgements but applies only what it has saved', () => {
     lead();
     member.raft.propose(payload);
     member.collect();
@@ -331,14 +331,14 @@ describe('dissertation', () => {
     expect(member.appliedIndex).toBe(3);
   });
 
-  it('a crash that tears a save apart leaves a term no lower than the log’s', () => {
+  it('the term is at least that of the last entry after a torn save', () => {
     const disk = new MemoryDisk(membership);
     disk.tear({ entries: [entry(2, 5)] }, 1);
     start(usualSettings, disk);
     expect(member.raft.term).toBe(5);
   });
 
-  it('thousands of proposals become one save and few appends', () => {
+  it('thousands of proposals are batched into one save and one append', () => {
     start({ ...usualSettings, appendBytesMax: 1 << 20, uncommittedBytesMax: 1 << 24 });
     lead();
     accept(2n, 2);

@@ -1,5 +1,5 @@
-// How a leader brings another log to its own (Raft §5.3, §7), message by message: what is lost, late or doubled, and what it
-// costs. The whole cluster plays in the transcripts and in safety.test.ts.
+// Tests how a leader replicates its log to one follower (Raft §5.3, §7), message by message, with
+// lost, late and duplicated messages. The transcripts and safety.test.ts cover whole clusters.
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Member, MemoryDisk, usualSettings } from './member.js';
@@ -13,7 +13,7 @@ const membership = { voters: [1n, 2n, 3n], learners: [] };
 const term = 9;
 
 let leader: Member;
-/** What it has sent to member 2 since the last look. */
+/** The messages sent to member 2 since the last takeSent(). */
 let sent: Message[];
 
 function settle(): void {
@@ -56,7 +56,7 @@ function propose(times = 1): void {
   }
 }
 
-/** What went to member 2 since the last look, appends as "previous +entries". */
+/** Returns and clears `sent`, formatting appends as "prevTerm/prevIndex +entries". */
 function looked(): string[] {
   const lines = sent.map((message) =>
     message.type === 'append'
@@ -67,7 +67,10 @@ function looked(): string[] {
   return lines;
 }
 
-/** Member 1 leads term 9; its log from index 2 on has entries of these terms, then the first of its own. */
+/**
+ * Makes member 1 the leader of term 9. From index 2, its log has entries of the given terms,
+ * followed by its own first entry.
+ */
 function lead(terms: readonly number[], settings = usualSettings): void {
   const disk = new MemoryDisk(membership);
   const entries: Entry[] = terms.map((of, i) => ({
@@ -89,18 +92,18 @@ function lead(terms: readonly number[], settings = usualSettings): void {
   sent = sent.filter(({ type }) => type === 'append');
 }
 
-describe('where the logs meet', () => {
-  it('takes one question for each term in which they differ, however many entries', () => {
+describe('probing for the match index', () => {
+  it('takes one probe per conflicting term, regardless of the number of entries', () => {
     lead([...Array<number>(3000).fill(3), ...Array<number>(3000).fill(5)]);
     expect(looked()).toEqual(['5/6001 +1']);
-    // Member 2 has 2000 entries of term 3, and then as many of term 4, which nobody else knows.
+    // Member 2 has 2000 entries of term 3, then 2000 of term 4 that no other member has.
     refuse(6001, 4, 4001);
     expect(looked()).toEqual(['3/3001 +124']);
     refuse(3001, 3, 2001);
     expect(looked()).toEqual(['3/2001 +124']);
   });
 
-  it('is never looked for before what is known to match', () => {
+  it('never goes below the known match index', () => {
     lead([3, 3, 3]);
     accept(5);
     propose(2);
@@ -109,7 +112,7 @@ describe('where the logs meet', () => {
     expect(looked()).toEqual(['9/5 +2']);
   });
 
-  it('is not asked again because of an old refusal', () => {
+  it('ignores stale rejections', () => {
     lead([3, 3, 3]);
     looked();
     refuse(4, 3, 3);
@@ -124,7 +127,7 @@ describe('where the logs meet', () => {
   });
 });
 
-describe('what is lost', () => {
+describe('lost appends', () => {
   beforeEach(() => {
     lead([]);
     accept(2);
@@ -132,7 +135,7 @@ describe('what is lost', () => {
     looked();
   });
 
-  it('is sent again after an answer to a heartbeat, without a new proposal', () => {
+  it('are resent after a heartbeat response, without a new proposal', () => {
     propose(2);
     expect(looked()).toEqual(['9/2 +1', '9/3 +1']);
     tick(2);
@@ -142,7 +145,7 @@ describe('what is lost', () => {
     expect(looked()).toEqual(['9/2 +2']);
   });
 
-  it('is asked for at most once a tick: a slow disk is no loss', () => {
+  it('are probed for at most once per tick, because the follower may just be slow', () => {
     propose();
     tick(2);
     looked();
@@ -150,7 +153,7 @@ describe('what is lost', () => {
     expect(looked()).toEqual(['9/3 +0']);
   });
 
-  it('costs no more than the window and the heartbeats while a member is silent', () => {
+  it('cost at most the inflight window plus heartbeats while a follower is unresponsive', () => {
     for (let i = 0; i < 50; i++) {
       propose();
       accept(3 + i, 3n);
@@ -161,7 +164,7 @@ describe('what is lost', () => {
     expect(lines.length - 25).toBeLessThanOrEqual(usualSettings.inflightMessagesMax);
   });
 
-  it('turns the stream into one question when the driver says so', () => {
+  it('switch the follower to probing when it is reported unreachable', () => {
     propose();
     for (let i = 0; i < 5; i++) {
       leader.raft.reportUnreachable(2n);
@@ -173,8 +176,8 @@ describe('what is lost', () => {
   });
 });
 
-describe('a commit', () => {
-  it('is told without waiting for the next proposal', () => {
+describe('the commit index', () => {
+  it('is sent without waiting for the next proposal', () => {
     lead([]);
     accept(2);
     accept(2, 3n);
@@ -184,7 +187,7 @@ describe('a commit', () => {
     expect(sent).toMatchObject([{ type: 'append', entries: [], commit: 3 }]);
   });
 
-  it('is told by heartbeats only as far as the log there is known to match', () => {
+  it("is capped in heartbeats at the follower's match index", () => {
     lead([]);
     propose();
     accept(3, 3n);
@@ -196,7 +199,7 @@ describe('a commit', () => {
     expect(heartbeat()).toMatchObject({ commit: 2 });
   });
 
-  it('that another member has, and the leader lacks, stops the leader', () => {
+  it('aborts the leader if a follower acknowledges an entry that the leader lacks', () => {
     lead([]);
     expect(() => {
       accept(7);
@@ -204,7 +207,7 @@ describe('a commit', () => {
   });
 });
 
-describe('a member that needs what the log has forgotten', () => {
+describe('a follower that needs compacted entries', () => {
   beforeEach(() => {
     lead([3, 3, 3]);
     accept(5, 3n);
@@ -214,7 +217,7 @@ describe('a member that needs what the log has forgotten', () => {
     refuse(4, 1, 1);
   });
 
-  it('is sent the snapshot, and nothing else until the driver says how that went', () => {
+  it('is sent a snapshot, and no appends until the outcome is reported', () => {
     expect(looked()).toEqual(['snapshot']);
     propose(2);
     refuse(4, 1, 1);
@@ -223,7 +226,7 @@ describe('a member that needs what the log has forgotten', () => {
     expect(looked()).toEqual(['heartbeat']);
   });
 
-  it('gets the entries behind the snapshot when it has arrived', () => {
+  it('is sent the following entries once the snapshot has arrived', () => {
     propose();
     looked();
     leader.raft.reportSnapshot(2n);
@@ -232,7 +235,7 @@ describe('a member that needs what the log has forgotten', () => {
     expect(looked()).toEqual(['9/5 +1']);
   });
 
-  it('says where it is when its answer to the snapshot was lost', () => {
+  it('is probed if its response to the snapshot was lost', () => {
     propose();
     looked();
     leader.raft.reportSnapshot(2n);
@@ -242,7 +245,7 @@ describe('a member that needs what the log has forgotten', () => {
     expect(looked()).toEqual(['9/5 +1']);
   });
 
-  it('goes on at once when it has got there by other ways', () => {
+  it('resumes replication immediately if it caught up without the snapshot', () => {
     propose();
     looked();
     accept(3);
@@ -251,7 +254,7 @@ describe('a member that needs what the log has forgotten', () => {
     expect(looked()).toEqual(['3/4 +2']);
   });
 
-  it('is asked before it is sent another one', () => {
+  it('is probed before it is sent another snapshot', () => {
     looked();
     leader.raft.reportSnapshot(2n);
     settle();
@@ -263,8 +266,8 @@ describe('a member that needs what the log has forgotten', () => {
   });
 });
 
-describe('the quorum check', () => {
-  it('counts who has answered since the last one', () => {
+describe('CheckQuorum', () => {
+  it('counts only the followers that responded since the previous check', () => {
     lead([]);
     accept(2);
     tick(usualSettings.electionTicks);
@@ -277,7 +280,7 @@ describe('the quorum check', () => {
 });
 
 describe('a follower', () => {
-  it('names the last entry that the leader can have, too', () => {
+  it("hints at the last entry that can match the leader's log", () => {
     const follower = new Member(2n, new MemoryDisk(membership), usualSettings);
     const receive = (of: number, body: Omit<Append, 'from' | 'to' | 'term'>): Message[] => {
       follower.receive({ message: { from: 1n, to: 2n, term: of, ...body } });

@@ -1,5 +1,5 @@
-// The five safety properties of Raft (fig. 3) and linearizable reads, over seeded random runs (simulation.ts).
-// A failure names its seed: SEED=n runs only that one.
+// Checks Raft's five safety properties (fig. 3) and linearizable reads over seeded random runs
+// (simulation.ts). A failure reports its seed; set SEED=n to run only that one.
 
 import { describe, expect, it } from '@jest/globals';
 import { Simulation } from './simulation.js';
@@ -11,8 +11,8 @@ const runs = Number(process.env['RUNS'] ?? 50);
 const scenarios: readonly (readonly [string, Scenario])[] = [
   ['three members', { members: 3, joiners: 0, steps: 2500 }],
   ['five members', { members: 5, joiners: 0, steps: 2500 }],
-  ['three members and two that come and go', { members: 3, joiners: 2, steps: 2500 }],
-  ['one member that gets company', { members: 1, joiners: 3, steps: 2500 }],
+  ['three members and two that join and leave', { members: 3, joiners: 2, steps: 2500 }],
+  ['one member and three that join and leave', { members: 1, joiners: 3, steps: 2500 }],
 ];
 
 function runSeeds(scenario: Scenario): number {
@@ -30,7 +30,7 @@ function runSeeds(scenario: Scenario): number {
   return committed;
 }
 
-describe('no run breaks a safety property, and every cluster recovers', () => {
+describe("random runs preserve Raft's safety properties and recover", () => {
   it.each(scenarios)('%s', (_name, scenario) => {
     expect(runSeeds(scenario)).toBeGreaterThan(0);
   });

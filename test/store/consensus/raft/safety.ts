@@ -1,19 +1,19 @@
-// Watches a cluster from outside and fails on the first breach of Raft's five safety properties (Raft fig. 3)
-// or of linearizable reads. It knows only what members saved, applied and claimed to be.
+// Fails on the first violation of Raft's five safety properties (Raft fig. 3) or of linearizable
+// reads. It observes only what members save and apply, and the roles that they report.
 
 import assert from 'node:assert/strict';
 import { entryText } from './transcript-text.js';
 import type { Entry, MemberId, Ready } from '../../../../store/consensus/raft/message.js';
 import type { Member, ReadAnswer } from './member.js';
 
-/** What the first members' membership takes. */
+/** The index of the initial membership. */
 const startIndex = 1;
 
 export class SafetyChecker {
-  /** Every entry some member applied; what is here is committed for good. */
+  /** Every entry that any member has applied, and that is therefore committed. */
   readonly committed: Entry[] = [];
   private readonly leaders = new Map<number, MemberId>();
-  /** By "term/index": the entry, and the term of the one before it. */
+  /** Maps "term/index" to the entry and the term of its predecessor. */
   private readonly entries = new Map<string, { entry: Entry; previousTerm: number }>();
   private readonly leaderEnds = new Map<MemberId, { term: number; lastIndex: number }>();
   private readonly readFloors = new Map<bigint, number>();
@@ -29,7 +29,7 @@ export class SafetyChecker {
     for (const entry of apply) this.noteApplied(raft.id, entry);
     if (state?.role === 'leader') {
       this.noteLeader(raft.id, state.term);
-      // Leader Completeness. Whoever is elected had its whole log on disk when it asked for votes.
+      // Leader Completeness. A candidate's whole log is on disk when it requests votes.
       for (const entry of this.committed) {
         if (entry.index < disk.firstIndex) continue;
         assert(
@@ -45,7 +45,7 @@ export class SafetyChecker {
     this.readFloors.set(id, this.lastCommitted);
   }
 
-  /** The index must cover everything anyone had applied when the read was asked. */
+  /** Checks that the read index covers every entry applied anywhere when the read was requested. */
   readAnswered({ id, index }: ReadAnswer): void {
     const floor = this.readFloors.get(id);
     assert(floor !== undefined, 'a read is answered once');
@@ -61,7 +61,7 @@ export class SafetyChecker {
     this.leaders.set(term, id);
   }
 
-  /** Log Matching, first half: an index and term name one entry. */
+  /** Log Matching, first part: an index and a term identify one entry. */
   private noteEntry(entry: Entry): void {
     const key = `${String(entry.term)}/${String(entry.index)}`;
     const known = this.entries.get(key);
@@ -69,7 +69,7 @@ export class SafetyChecker {
     else this.entries.set(key, { entry, previousTerm: -1 });
   }
 
-  /** Second half: and by induction everything before it. */
+  /** Log Matching, second part: by induction, they also identify all earlier entries. */
   private noteLinks(entries: readonly Entry[]): void {
     entries.slice(1).forEach((entry, i) => {
       const previousTerm = entries[i]!.term;
@@ -79,7 +79,7 @@ export class SafetyChecker {
     });
   }
 
-  /** State Machine Safety: nobody applies another entry at the same index. */
+  /** State Machine Safety: no two members apply different entries at the same index. */
   private noteApplied(id: MemberId, entry: Entry): void {
     const known = this.committed[entry.index - startIndex - 1];
     if (known) {
@@ -90,7 +90,7 @@ export class SafetyChecker {
     this.committed.push(entry);
   }
 
-  /** Leader Append-Only: while it leads, its log only grows. */
+  /** Leader Append-Only: a leader's log only grows. */
   private checkAppendOnly({ raft }: Member): void {
     const { id, term, lastIndex } = raft;
     if (raft.role !== 'leader') {

@@ -1,6 +1,6 @@
-// Random runs of a whole cluster: every step, one thing happens that can happen in the field. Messages are
-// lost, repeated and reordered, links are cut, saves take their time, members crash (what was not saved is
-// gone, a save may be torn) and come back. The seed is the whole story: the same seed, the same run.
+// Seeded random runs of a cluster of Raft cores, one event per step. Messages are lost, duplicated
+// and reordered, links are cut, saves are delayed, and members crash (losing unsaved data or
+// tearing a save) and restart. A run is deterministic for its seed.
 
 import { Member, MemoryDisk, usualSettings } from './member.js';
 import { SafetyChecker } from './safety.js';
@@ -24,7 +24,7 @@ export function seededRandom(seed: number): () => number {
 
 export interface Scenario {
   readonly members: number;
-  /** Further members that start outside and come and go by membership changes. */
+  /** Additional members that start outside the cluster and are added and removed during the run. */
   readonly joiners: number;
   readonly steps: number;
 }
@@ -55,11 +55,13 @@ export class Simulation {
     for (let i = 0; i < this.scenario.steps; i++) this.step();
   }
 
-  /** Everything works again: the cluster must get going and agree. Gives the number of entries committed. */
+  /**
+   * Heals all faults and requires the cluster to converge. Returns the number of committed entries.
+   */
   recover(): number {
     this.cutOff.clear();
     for (const id of this.disks.keys()) if (!this.members.has(id)) this.start(id);
-    let target = 0; // index to reach
+    let target = 0; // The index that all members must apply.
     for (let round = 0; round < 400; round++) {
       for (const member of this.members.values()) {
         member.raft.tick();
@@ -131,7 +133,7 @@ export class Simulation {
     const parcel = this.pool[at];
     if (!parcel) return;
     const dice = this.random();
-    if (dice > 0.1) this.pool.splice(at, 1); // else it arrives again later
+    if (dice > 0.1) this.pool.splice(at, 1); // Otherwise it is delivered again later.
     if (dice > 0.94) this.lose(parcel);
     else this.arrive(parcel);
   }

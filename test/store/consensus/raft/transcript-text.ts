@@ -1,7 +1,12 @@
-// Raft's data as one line of text each, for transcripts and failure messages.
+// Formats Raft entries, messages and Readies as single lines, for transcripts and failure messages.
 
 import { decodeConfChange } from '../../../../store/consensus/raft/membership.js';
-import type { Entry, Membership, Message, Ready } from '../../../../store/consensus/raft/message.js';
+import type {
+  Entry,
+  Membership,
+  Message,
+  Ready,
+} from '../../../../store/consensus/raft/message.js';
 
 export function entryText(entry: Entry): string {
   const at = `${String(entry.term)}/${String(entry.index)}`;
@@ -62,7 +67,7 @@ function bodyText(message: Message): string {
   }
 }
 
-/** One line an effect, in the order the driver carries them out. */
+/** Returns one line per effect, in the order in which the driver performs them. */
 export function readyLines(ready: Ready): string[] {
   const lines: string[] = [];
   const { state, save } = ready;

@@ -1,18 +1,22 @@
-// The command language of transcripts/*.txt. A transcript is blocks of
-//   # comment, command lines, a line of dashes, the expected output, a blank line.
-// Members 1, 2, 3 … take messages from one pool, in the order they were sent. Saves finish at once unless held.
+// Interprets transcripts/*.txt. A transcript is a sequence of blocks, each with comments (#),
+// commands, a line of dashes, the expected output and a blank line.
 //
-//   members 3 | voters=1,2,3 learners=4 | window=2 append-bytes=100 uncommitted-bytes=50
-// Elections time out after 15 ticks, a leader's lease lasts 10, heartbeats go out every 2.
+// Members 1, 2, 3 … receive messages from one pool in the order sent. Saves finish immediately
+// unless held. The election timeout is 15 ticks, the leader lease 10 and the heartbeat interval 2.
+//
+//   members 3 [learners=4] [window=2] [append-bytes=100] [uncommitted-bytes=50]
 //   campaign 1, tick 1 [times], propose 1 text [times], propose-bytes 1 size [times], read 1 id
-//   conf 1 add-voter|add-learner|remove 4, transfer 1 2, join 4 (a new, empty member)
-//   deliver [2->1 …]      every message now in the pool (or only of these directions), nothing sent in reply
-//   stabilize             deliver until nothing moves; `stabilize 1 2` only between these
-//   cut 1->2 | cut 3 | mend   messages there are lost; `drop` loses what is in the pool now
-//   elect 1               with everybody's help and without a word, until nothing moves
-//   hold 1, save 1        saves of 1 wait; the oldest finishes; release 1: all do
-//   crash 1, restart 1    unsaved data is lost; starts from disk
-//   compact 1 index       checkpoint, and forget the log up to index
+//   conf 1 add-voter|add-learner|remove 4, transfer 1 2
+//   join 4                 Start a new, empty member.
+//   deliver [2->1 …]       Deliver the pooled messages (in these directions), but not replies.
+//   stabilize [1 2]        Deliver (between these members) until no messages remain.
+//   cut 1->2, cut 3, mend  Drop the messages of a link or a member; restore all links.
+//   drop                   Drop all pooled messages.
+//   elect 1                Elect member 1 and stabilize, printing only the result.
+//   hold 1                 Delay the saves of member 1.
+//   save 1, release 1      Finish its oldest save; finish all of them.
+//   crash 1, restart 1     Lose unsaved data; start from disk.
+//   compact 1 index        Checkpoint, and compact the log up to the index.
 //   status, log 1, progress 1, pool
 
 import { membershipText, entryText, messageText, readyLines } from './transcript-text.js';
@@ -45,7 +49,7 @@ export function parseTranscript(text: string): Block[] {
     });
 }
 
-/** The transcript with the outputs it really has. */
+/** Runs a transcript and returns it with the actual outputs. */
 export function runTranscript(text: string): string {
   const cluster = new TranscriptCluster();
   return parseTranscript(text)
@@ -251,7 +255,7 @@ class TranscriptCluster {
     return member;
   }
 
-  /** Carries out all effects of one member. */
+  /** Performs all pending effects of one member. */
   private settle(id: MemberId): void {
     const member = this.member(id);
     this.pool.push(...member.collect());

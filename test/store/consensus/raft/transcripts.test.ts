@@ -1,14 +1,14 @@
-// Runs every transcript and compares its outputs; UPDATE=1 rewrites them, and the diff is the review.
-// Language: transcript.ts.
+// Runs every transcript and compares its output. UPDATE=1 rewrites the expected output; review the
+// diff afterwards. transcript.ts documents the commands.
 
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { runTranscript } from './transcript.js';
 
-// Compiled to <out>/test/raft: the transcripts stay in the source tree.
+// The build does not copy the transcripts, so read them from the source tree.
 const folder = new URL('../../../../../test/store/consensus/raft/transcripts/', import.meta.url);
 
-describe('a transcript plays out as written', () => {
+describe('Raft transcripts', () => {
   const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));
   it.each(names)('%s', (name) => {
     const file = new URL(name, folder);
@@ -18,7 +18,7 @@ describe('a transcript plays out as written', () => {
     else expect(actual).toBe(text);
   });
 
-  it('and there are transcripts to play', () => {
+  it('are found in the source tree', () => {
     expect(names.length).toBeGreaterThanOrEqual(15);
   });
 });

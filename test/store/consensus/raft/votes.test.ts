@@ -1,4 +1,5 @@
-// Who gets a vote, and what a message of another term does (Raft §5.1, §5.2, §5.4.1; dissertation §9.6), on a single core.
+// Tests vote granting and the handling of messages from other terms on a single core (Raft §5.1,
+// §5.2, §5.4.1; dissertation §9.6).
 
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeConfChange } from '../../../../store/consensus/raft/membership.js';
@@ -12,7 +13,7 @@ const ownTerm = 5;
 
 let member: Member;
 
-/** Gives what member 1 sends upon it, saves included. */
+/** Delivers a message to member 1, completes its saves and returns the messages that it sends. */
 function receive(from: bigint, term: number, body: MessageBody): Message[] {
   member.receive({ message: { from, to: 1n, term, ...body } });
   const leaving = member.collect();
@@ -24,7 +25,7 @@ function ask(type: 'vote' | 'pre-vote', known = unknown): MessageBody {
   return { type, lastTerm: 4, lastIndex: 3, transfer: false, ...known };
 }
 
-/** Member 1 is in term 5 and hears nobody; its log is 1/1, 4/2, 4/3. */
+/** Starts member 1 in term 5 without a leader. By default its log is 1/1, 4/2, 4/3. */
 function start(entries: readonly Entry[], members = membership): void {
   const disk = new MemoryDisk(members);
   disk.write({ entries, hardState: { term: ownTerm, vote: 0n, commit: 1 } }, new Map());
@@ -40,25 +41,25 @@ beforeEach(() => {
 });
 
 describe('a pre-vote', () => {
-  it('is answered with the term of the election, and changes nothing', () => {
+  it('is granted with the proposed term and changes no state', () => {
     expect(receive(2n, 9, ask('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
     expect(receive(3n, 9, ask('pre-vote'))).toMatchObject([{ granted: true, term: 9 }]);
     expect([member.raft.term, member.disk.hardState.vote]).toEqual([ownTerm, 0n]);
   });
 
-  it('is refused with the own term, from which a member that fell behind learns it', () => {
+  it("is rejected with the voter's term, so that a lagging member learns it", () => {
     const behind = { ...ask('pre-vote'), lastIndex: 2 } as MessageBody;
     expect(receive(2n, 9, behind)).toMatchObject([{ granted: false, term: ownTerm }]);
     expect(receive(2n, 3, ask('pre-vote'))).toMatchObject([{ granted: false, term: ownTerm }]);
   });
 
-  it('is refused for a term in which the vote is given', () => {
+  it('is rejected for a term in which the member voted for another candidate', () => {
     receive(2n, 6, ask('vote'));
     expect(receive(3n, 6, ask('pre-vote'))).toMatchObject([{ granted: false, term: 6 }]);
     expect(receive(2n, 6, ask('pre-vote'))).toMatchObject([{ granted: true, term: 6 }]);
   });
 
-  it('that is said yes to does not take the asking member to the term it names', () => {
+  it("response advances the candidate's term only if it is a rejection", () => {
     member.raft.campaign();
     receive(2n, 6, { type: 'pre-vote-reply', granted: false, ...unknown });
     expect(member.raft.term).toBe(6);
@@ -67,12 +68,12 @@ describe('a pre-vote', () => {
   });
 });
 
-describe('a message of an old term', () => {
+describe('a message with a stale term', () => {
   it.each([
     { type: 'heartbeat', commit: 1, readContext: 0n },
     { type: 'append', prevIndex: 1, prevTerm: 1, entries: [], commit: 1 },
     { type: 'snapshot', snapshot: { index: 9, term: 4, membership } },
-  ] as const)('from a leader is answered, so that it learns its time is over: $type', (body) => {
+  ] as const)('from a leader gets a response, so that the leader steps down: $type', (body) => {
     expect(receive(2n, 4, body)).toMatchObject([{ to: 2n, term: ownTerm }]);
     expect([member.raft.leader, member.raft.lastIndex]).toEqual([0n, 3]);
   });
@@ -85,12 +86,12 @@ describe('a message of an old term', () => {
 });
 
 describe('a vote', () => {
-  it('is also a learner’s to give: it may have been promoted without knowing it yet', () => {
+  it('is granted by a learner, which may have been promoted without knowing it', () => {
     start([entry(2), entry(3)], { voters: [2n, 3n], learners: [1n] });
     expect(receive(2n, 6, ask('vote'))).toMatchObject([{ type: 'vote-reply', granted: true }]);
   });
 
-  it('is not asked of who hears a leader, until that has been silent for an election timeout', () => {
+  it('request is ignored until the leader has been silent for an election timeout', () => {
     receive(2n, ownTerm, { type: 'heartbeat', commit: 1, readContext: 0n });
     for (let i = 1; i < usualSettings.electionTicks; i++) member.raft.tick();
     expect(receive(3n, 6, ask('vote'))).toEqual([]);
@@ -100,8 +101,8 @@ describe('a vote', () => {
   });
 });
 
-describe('what others know to be committed', () => {
-  it('is learnt from a request, and told in the answer, where the entry is the same', () => {
+describe('the commit index in vote messages', () => {
+  it('is adopted and echoed only if the local entry has the same term', () => {
     expect(receive(2n, 6, ask('pre-vote', { commit: 3, commitTerm: 3 }))).toMatchObject([
       { commit: 1, commitTerm: 1 },
     ]);
@@ -110,7 +111,7 @@ describe('what others know to be committed', () => {
     ]);
   });
 
-  it('ends a candidacy when it is a membership change, which is applied first', () => {
+  it('ends a candidacy if it commits a membership change, which is applied first', () => {
     const context = new Uint8Array(0);
     const data = encodeConfChange({ type: 'add-voter', member: 4n, context });
     start([entry(2), { ...entry(3), type: 'conf-change', data }]);
