@@ -151,7 +151,13 @@ describe('a body that cannot be read', () => {
 
 describe('apiVersion and kind', () => {
   it('are filled in when absent', () => {
-    expect(read({}).object).toEqual({ apiVersion: 'v1', kind: 'Pod', metadata: {} });
+    expect(read({}).object).toEqual({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: {},
+      spec: { containers: null },
+      status: {},
+    });
   });
 
   it('must be those of the path', () => {
@@ -185,7 +191,17 @@ describe('unknown and repeated members', () => {
     expect(warnings).toEqual(problems);
     expect(object['spec']).toEqual({
       replicas: 2,
-      template: { spec: { containers: [{ name: 'a' }, {}] } },
+      selector: null,
+      strategy: {},
+      template: {
+        metadata: {},
+        spec: {
+          containers: [
+            { name: 'a', resources: {} },
+            { name: '', resources: {} },
+          ],
+        },
+      },
     });
   });
 
@@ -230,13 +246,13 @@ describe('what the decoder keeps', () => {
       spec: { containers: [{ name: 'a', env: [], command: null }], volumes: null, hostname: '' },
     });
     expect(object.metadata).toEqual({ name: 'a' });
-    expect(object['spec']).toEqual({ containers: [{ name: 'a' }] });
+    expect(object['spec']).toEqual({ containers: [{ name: 'a', resources: {} }] });
   });
 
   it('makes a null in a list or a map the zero value', () => {
     const { object } = read({ metadata: { labels: { a: null } }, spec: { containers: [null] } });
     expect(object.metadata.labels).toEqual({ a: '' });
-    expect(object['spec']).toEqual({ containers: [{}] });
+    expect(object['spec']).toEqual({ containers: [{ name: '', resources: {} }] });
   });
 
   it('writes quantities and times in canonical form', () => {
@@ -266,7 +282,7 @@ describe('what the decoder keeps', () => {
 
   it('keeps int64 values exactly', () => {
     const { object } = read('{"spec":{"activeDeadlineSeconds":9007199254740993}}');
-    expect(object['spec']).toEqual({ activeDeadlineSeconds: 9007199254740993n });
+    expect(object['spec']).toEqual({ activeDeadlineSeconds: 9007199254740993n, containers: null });
   });
 
   it('applies the defaults of a custom schema inside what is there, once', () => {

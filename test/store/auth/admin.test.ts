@@ -247,7 +247,7 @@ describe('a JWT', () => {
   it('rejects keys that do not match the signing method or each other', async () => {
     const [rsa, ec] = [await keys('rsa'), await keys('ec')];
     await expect(member({ authToken: `jwt,${rsa},sign-method=ES256` })).rejects.toThrow(
-      'do not fit',
+      'do not match the sign-method',
     );
     const mixed = `${rsa.split(',')[0] ?? ''},${ec.split(',')[1] ?? ''}`;
     await expect(member({ authToken: `jwt,${mixed},sign-method=RS256` })).rejects.toThrow(
