@@ -1,4 +1,5 @@
-// A program that says what users may do, as an AuthorizationConfiguration or --authorization-webhook-config-file names it.
+// An authorization webhook for tests of AuthorizationConfiguration and
+// --authorization-webhook-config-file.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startWebhook } from './webhook-server.js';
@@ -8,15 +9,15 @@ export interface AskedSpec {
   readonly [field: string]: unknown;
 }
 
-/** The status of the SubjectAccessReview; undefined: never an answer. */
+/** Returns the status of the SubjectAccessReview, or undefined to never respond. */
 export type AccessAnswer = (spec: AskedSpec) => object | undefined;
 
 export interface AccessWebhook {
-  /** Path of a kubeconfig that leads to it. */
+  /** The path of a kubeconfig for this webhook. */
   readonly kubeconfig: string;
   readonly specs: readonly AskedSpec[];
   answer: AccessAnswer;
-  /** Whether its answers say of which kind they are. */
+  /** Whether responses include apiVersion and kind. */
   namesKind: boolean;
   close(): Promise<void>;
 }
@@ -24,7 +25,8 @@ export interface AccessWebhook {
 export async function startAccessWebhook(folder: string): Promise<AccessWebhook> {
   const specs: AskedSpec[] = [];
   const server = await startWebhook((sent) => {
-    const review = sent as unknown as { spec: AskedSpec }; // as: this one is asked something else
+    // Safe because this webhook receives only SubjectAccessReviews.
+    const review = sent as unknown as { spec: AskedSpec };
     specs.push(review.spec);
     const status = made.answer(review.spec);
     return status && JSON.stringify(made.namesKind ? { ...review, status } : { status });

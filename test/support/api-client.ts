@@ -1,5 +1,5 @@
-// ApiClient: plain HTTPS requests and raw watches with the admin's certificate from a kubeconfig, for tests that
-// look at status codes, headers and exact bodies rather than at what a client library makes of them.
+// Sends plain HTTPS requests and raw watches with the admin certificate from a kubeconfig. It is
+// for tests that check status codes, headers and exact bodies, which a client library would hide.
 import { readFile } from 'node:fs/promises';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
@@ -19,7 +19,7 @@ export interface Answer {
 export interface Asked {
   readonly headers?: Record<string, string>;
   readonly signal?: AbortSignal;
-  /** Default true: with the admin's certificate. */
+  /** Whether to present the admin certificate. Default: true. */
   readonly isAdmin?: boolean;
 }
 
@@ -64,11 +64,12 @@ export class ApiClient {
     return this.send('PATCH', path, body, { headers: { 'Content-Type': patchTypes[type] } });
   }
 
-  /** A string or bytes go out as they are, anything else as JSON. */
+  /** Sends a string or byte array unchanged, and any other body as JSON. */
   async send(method: string, path: string, body?: unknown, asked: Asked = {}): Promise<Answer> {
     const response = await this.open(method, path, body, asked);
     const chunks: Buffer[] = [];
-    for await (const chunk of response) chunks.push(chunk as Buffer); // as: no encoding is set
+    // Safe because no encoding is set on the stream.
+    for await (const chunk of response) chunks.push(chunk as Buffer);
     const text = Buffer.concat(chunks).toString();
     return {
       code: response.statusCode ?? 0,
@@ -80,7 +81,7 @@ export class ApiClient {
     };
   }
 
-  /** Rejects when the answer is not 200. */
+  /** Opens a watch. Rejects if the response status is not 200. */
   async watch(path: string, headers: Record<string, string> = {}): Promise<WatchStream> {
     const response = await this.open('GET', path, undefined, { headers });
     if (response.statusCode !== 200) {
@@ -90,7 +91,7 @@ export class ApiClient {
     return new WatchStream(response);
   }
 
-  /** Resolves with the head; the body is still to be read. */
+  /** Resolves when the response headers arrive. The caller reads the body. */
   open(method: string, path: string, body?: unknown, asked: Asked = {}): Promise<IncomingMessage> {
     const isRaw = typeof body === 'string' || body instanceof Uint8Array;
     const bytes = body === undefined || isRaw ? body : JSON.stringify(body);
@@ -98,7 +99,7 @@ export class ApiClient {
     return new Promise((resolve, reject) => {
       const { hostname: host, port } = this.url;
       const agent = asked.isAdmin === false ? this.nobody : this.admin;
-      // node frames no body of a DELETE unless told its length.
+      // Node.js frames the body of a DELETE only if Content-Length is set.
       const isChunked = asked.headers?.['Transfer-Encoding'] !== undefined;
       const length =
         bytes === undefined || isChunked
@@ -113,7 +114,7 @@ export class ApiClient {
     });
   }
 
-  /** A connection of its own, for what no HTTP client would send. */
+  /** Opens a raw TLS connection, for requests that an HTTP client would not send. */
   socket(): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const { hostname: host, port } = this.url;

@@ -1,4 +1,4 @@
-// startApi: a server process and a client for it, the two things nearly every end-to-end test begins with.
+// Starts a server process and a client for it, as most end-to-end tests need.
 import { ApiClient } from './api-client.js';
 import { ServerProcess } from './server-process.js';
 

@@ -1,4 +1,4 @@
-// Requests for certificates (PKCS #10), as openssl makes them, with the key that belongs to them.
+// Generates PKCS #10 certificate requests, in the format that OpenSSL produces, with their keys.
 import { generateKeyPairSync, sign } from 'node:crypto';
 import {
   bits,
@@ -14,13 +14,16 @@ import {
 } from '../../apiserver/pki/der-writer.js';
 
 export interface Asked {
-  /** PEM, in Base64, as in spec.request. */
+  /** Base64-encoded PEM, as in spec.request. */
   readonly request: string;
-  /** PEM. */
+  /** The private key in PEM. */
   readonly key: string;
 }
 
-/** `names`: one or more common names, in this order. `written`: how the organization is written down. */
+/**
+ * Creates a CSR. `names` is one or more common names, in order. `encodeOrganization` selects the
+ * ASN.1 string type of the organization.
+ */
 export function certificateRequest(
   names: string | readonly string[],
   organization: string,

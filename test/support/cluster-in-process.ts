@@ -1,4 +1,4 @@
-// Clusters of startCluster that end with the test that started them, and what they hold.
+// Starts in-process clusters that stop after each test, and provides sample objects for them.
 import { afterEach } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../apiserver/index.js';
 

@@ -1,5 +1,5 @@
-// servedConfigMaps: for tests of requests that make no sense: a server with one ConfigMap, `taken`, which must
-// still be ready when all of them are through.
+// A server for malformed-request tests. It has one ConfigMap, `taken`, and must still be ready
+// after the last test.
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import type { ApiClient } from './api-client.js';
 import { startApi, type Api } from './api-server.js';
@@ -15,10 +15,10 @@ export const configMap = (name: string, more: object = {}): object => ({
   ...more,
 });
 
-/** A row of a table of refusals. */
+/** One row in a table of rejected requests. */
 export type Case = readonly [what: string, failure: Failure, message: string];
 
-/** Call once at the top of a test file; `api` is there as soon as its tests run. */
+/** Call once at the top of a test file. `api` is available once the tests start. */
 export function servedConfigMaps(): { readonly api: ApiClient } {
   let server: Api;
   beforeAll(async () => {

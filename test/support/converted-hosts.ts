@@ -1,4 +1,5 @@
-// A custom resource in two versions, Host, and the webhook that converts them: v1 has `spec.host` and `spec.port`, v2 `spec.address`.
+// The two-version custom resource Host and its conversion webhook. v1 has `spec.host` and
+// `spec.port`; v2 has `spec.address`.
 import { startWebhook, type WebhookServer } from './webhook-server.js';
 
 interface ConversionRequest {
@@ -14,7 +15,8 @@ export function converted(review: {
   readonly apiVersion: string;
   readonly request: unknown;
 }): string {
-  const { uid, desiredAPIVersion, objects } = review.request as ConversionRequest; // as: what the server sends
+  // Safe because the server sends a ConversionReview.
+  const { uid, desiredAPIVersion, objects } = review.request as ConversionRequest;
   const convertedObjects = objects.map((object) => {
     const { host = '', port = '', address = '' } = object.spec;
     const [name = '', number = ''] = address.split(':');

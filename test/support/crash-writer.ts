@@ -1,5 +1,5 @@
-// A child process for the crash test: writes pairs of keys as fast as it can and prints one line for every
-// acknowledged write, until it is killed. Each line is written with one synchronous write(2).
+// The child process of the crash test. It writes pairs of keys continuously until it is killed, and
+// prints one line per acknowledged write with a single synchronous write(2).
 import fs from 'node:fs';
 import { openMember } from '../../store/index.js';
 
@@ -12,7 +12,7 @@ let counter = Number(from);
 async function write(writer: number): Promise<void> {
   for (;;) {
     const value = String(++counter);
-    // Every third writer rewrites one key; the others leave a trail, so that the store grows as well.
+    // Every third writer overwrites one key. The others add keys, so that the store also grows.
     const key = writer % 3 === 0 ? `same/${writer}` : `trail/${writer}/${value}`;
     const { revision } = await store.store.txn({
       compare: [],
@@ -23,7 +23,7 @@ async function write(writer: number): Promise<void> {
       failure: [],
     });
     fs.writeSync(1, `${key} ${value} ${revision}\n`);
-    // The file is rewritten under the other writers, so some kills come in the middle of that.
+    // Defragmentation runs concurrently with the other writers, so some kills interrupt it.
     if (counter % 60 === 0) await store.maintenance.defragment();
     if (counter % 500 === 0) await store.store.compact(revision - 1).catch(() => undefined);
   }

@@ -1,5 +1,5 @@
-// Damage: seeded mutations of manifests, of the value (wrong types, odd numbers, missing and foreign members)
-// and of the text (cut off, flipped and foreign bytes). The same seed gives the same damage.
+// Seeded mutations of manifests for fuzzing. They change values (wrong types, unusual numbers,
+// missing and unknown fields) or the JSON text (truncated, replaced and inserted bytes).
 import type { Json } from './api-client.js';
 
 export class Damage {
@@ -9,7 +9,7 @@ export class Damage {
     this.state = seed >>> 0;
   }
 
-  /** Uniform in [0, 1): mulberry32. */
+  /** Returns a uniform value in [0, 1), using mulberry32. */
   random(): number {
     this.state = (this.state + 0x6d2b79f5) >>> 0;
     let t = this.state;
@@ -26,15 +26,17 @@ export class Damage {
     return choices[this.below(choices.length)] ?? choices[0];
   }
 
-  /** JSON text of the object with one to three places changed; now and then the text itself is damaged. */
+  /**
+   * Returns the JSON of the object with one to three mutations. Occasionally corrupts the text too.
+   */
   manifest(whole: object): string {
-    const object = structuredClone(whole) as Json; // as: manifests are JSON objects
+    const object = structuredClone(whole) as Json; // Safe because manifests are JSON objects.
     for (let count = 1 + this.below(3); count > 0; count--) this.change(object);
     const text = JSON.stringify(object).replaceAll(/"@raw:([^"]*)"/g, '$1');
     return this.below(20) === 0 ? this.text(text) : text;
   }
 
-  /** A JSON patch operation at a place of the object or near it. */
+  /** Returns a random JSON Patch operation on paths of the object. */
   operation(whole: Json): object {
     const path = `/${this.place(whole).path.join('/')}`;
     const op = this.pick(['add', 'remove', 'replace', 'move', 'copy', 'test']);
@@ -68,7 +70,7 @@ export class Damage {
     }
   }
 
-  /** A random member, found by walking down; anywhere below the root may be it. */
+  /** Picks a random field at any depth by walking down from the root. */
   private place(root: Json): {
     holder: Json | unknown[];
     key: string;
@@ -106,7 +108,7 @@ export class Damage {
   }
 }
 
-/** Plain assignment would set a prototype. */
+/** Defines an own property, because assigning to `__proto__` would set the prototype. */
 const define = (holder: object, key: string | number, value: unknown): void => {
   Object.defineProperty(holder, key, {
     value,
@@ -133,7 +135,7 @@ const oddKeys = [
   'ünï',
 ] as const;
 
-/** `@raw:` marks text that stands for itself: numbers JavaScript cannot hold. */
+/** The `@raw:` prefix marks literal JSON text, for numbers that JavaScript cannot represent. */
 const oddValues = [
   null,
   true,

@@ -1,5 +1,6 @@
-// PatientClock: the system clock, but what is due in a minute (or as long as it is told) or later waits until a test
-// lets it run. So a test need not wait for bookmarks and compactions, and nothing else notices.
+// A system clock that holds timers of at least `heldFromMs` (one minute by default) until the test
+// fires them. Tests can then trigger bookmarks and compactions without waiting, while shorter
+// timers run normally.
 import { systemClock, type Clock } from '../../store/index.js';
 
 interface Task {
@@ -32,12 +33,12 @@ export class PatientClock implements Clock {
     };
   }
 
-  /** Whether something is to happen after exactly this long. */
+  /** Returns true if a timer with exactly this delay is held. */
   holds(delayMs: number): boolean {
     return [...this.held].some((held) => held.delayMs === delayMs);
   }
 
-  /** Runs what was to happen after exactly this long. */
+  /** Fires the held timers with exactly this delay. */
   pass(delayMs: number): void {
     for (const task of [...this.held].filter((held) => held.delayMs === delayMs)) {
       this.held.delete(task);

@@ -1,11 +1,12 @@
-// Tests that look at a page in a real browser: the machine's own Chromium. Where there is none they are counted as not run, and say why.
+// Registers tests that need a locally installed Chromium. Without one, they are skipped with the
+// reason in their title.
 import { describe } from '@jest/globals';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 const names = ['chromium', 'chromium-browser', 'google-chrome'];
 
-/** Undefined: there is none in the PATH. */
+/** Returns the path of a browser in the PATH, or undefined if there is none. */
 export function findBrowser(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
   return folders
@@ -20,7 +21,7 @@ export function findBrowser(): string | undefined {
     });
 }
 
-/** `register` is given the browser's path. */
+/** Like `describe`, but passes the browser path to `register`. */
 export function describeWithBrowser(name: string, register: (path: string) => void): void {
   const path = findBrowser();
   if (path !== undefined) {

@@ -1,10 +1,10 @@
-// Tests that need a real etcd. In CI, which installs one, they fail where there is none; elsewhere they are counted as not run,
-// and the summary's last line says how to get it (plain-summary.mjs).
+// Registers tests that need a real etcd. Without one, they fail in CI, which installs it. Elsewhere
+// they are skipped, and plain-summary.mjs prints installation advice.
 import { describe, it } from '@jest/globals';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Of `etcd` and `etcdctl`, those that are not in the PATH. */
+/** Returns which of `etcd` and `etcdctl` are missing from the PATH. */
 export function missingEtcdPrograms(): readonly string[] {
   const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
   return ['etcd', 'etcdctl'].filter(

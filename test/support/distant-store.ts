@@ -1,5 +1,5 @@
-// A store some way off: every transaction sets out a few turns of the event loop after it was handed over, each a
-// different number. What was read before it has then had time to change, as with a disk or a network between.
+// A store decorator that delays each transaction by a pseudo-random number of event-loop
+// iterations. Data that was read earlier can change meanwhile, as with disk or network latency.
 import type { KeyValueStore } from '../../store/index.js';
 
 const turnsMax = 40;

@@ -1,4 +1,4 @@
-// Builds the program as it was at an earlier commit, from the repository's history.
+// Builds frontdesk at an earlier commit from the Git history.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';

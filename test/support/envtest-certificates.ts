@@ -1,5 +1,5 @@
-// What Go's envtest writes before it starts an API server: an authority for clients, one for the server, a key for tokens. The users
-// of its tests have certificates of the first.
+// Writes the files that Go's envtest creates before it starts an API server: a client CA, a serving
+// certificate and a ServiceAccount signing key. Test users get certificates from the client CA.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -43,7 +43,7 @@ export class EnvtestCertificates {
     }
   }
 
-  /** A kubeconfig of the user. */
+  /** Writes a kubeconfig for the user and returns its path. */
   async user(url: string, commonName: string, ...organizations: string[]): Promise<string> {
     const subject = { commonName, organizations };
     const client = createClientCertificate(this.#clients, 'client-ca', subject, this.#valid);

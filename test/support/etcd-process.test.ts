@@ -1,4 +1,5 @@
-// The harness around a real etcd is itself what many tests rest on: it must come back on the same port with its data.
+// Tests the etcd harness itself. Many tests rely on it to restart etcd on the same port with the
+// same data.
 import { afterEach, expect, it } from '@jest/globals';
 import { describeWithEtcd } from './describe-with-etcd.js';
 import { etcdctl, EtcdProcess, startEtcdCluster } from './etcd-process.js';
@@ -9,7 +10,7 @@ describeWithEtcd('a real etcd', () => {
     await Promise.all(running.splice(0).map((member) => member.stop()));
   });
 
-  it('keeps its data and its port over a kill', async () => {
+  it('keeps its data and port after a kill and restart', async () => {
     const etcd = await EtcdProcess.start({ isQuick: false });
     running.push(etcd);
     const { endpoint } = etcd;
@@ -19,7 +20,7 @@ describeWithEtcd('a real etcd', () => {
     expect((await etcdctl(['get', 'a'], [endpoint])).stdout).toBe('a\n1\n');
   });
 
-  it('makes clusters', async () => {
+  it('starts as a three-member cluster', async () => {
     running.push(...(await startEtcdCluster(3)));
     const endpoints = running.map(({ endpoint }) => endpoint);
     const members = await etcdctl(['member', 'list'], endpoints);

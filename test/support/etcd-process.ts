@@ -1,6 +1,6 @@
-// A real etcd: started from the PATH on free ports with a folder of its own, known to be ready by its own word, stopped
-// as an operator would (SIGTERM), as a crash would (SIGKILL) or paused (SIGSTOP). Tests that need it are registered by
-// describeWithEtcd (describe-with-etcd.ts).
+// Runs a real etcd from the PATH on free ports with its own data directory, and detects readiness
+// from its log. It can be terminated (SIGTERM), killed (SIGKILL) or paused (SIGSTOP). Register
+// tests that need it with describeWithEtcd.
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -10,7 +10,7 @@ import type { Output } from './kubectl.js';
 import { program } from './program.js';
 import { freePorts } from './free-ports.js';
 
-/** Paths of PEM files. The server asks every client for a certificate of `ca`. */
+/** Paths of PEM files. The server requires client certificates that are signed by `ca`. */
 export interface EtcdTls {
   readonly ca: string;
   readonly cert: string;
@@ -18,24 +18,31 @@ export interface EtcdTls {
 }
 
 export interface EtcdOptions {
-  /** More of etcd's own flags. */
+  /** Additional etcd flags. */
   readonly args?: readonly string[];
-  /** Clients must speak TLS. */
+  /** Requires TLS for client connections. */
   readonly tls?: EtcdTls;
-  /** Kept by `stop`. Default: a new folder, removed by `stop`. */
+  /** A data directory that `stop` keeps. Default: a temporary directory that `stop` removes. */
   readonly dataDir?: string;
-  /** The command line before the flags; default `etcd` from the PATH. See frontdeskEtcd. */
+  /**
+   * The command that precedes the flags, such as `frontdeskEtcd`. Default: `etcd` from the PATH.
+   */
   readonly program?: readonly string[];
-  /** Default true: short elections and no fsync, so that it starts in 0.1 s. False: etcd's defaults. */
+  /**
+   * Uses short election timeouts and no fsync, so that etcd starts in 0.1 s. False selects the etcd
+   * defaults. Default: true.
+   */
   readonly isQuick?: boolean;
 }
 
-/** Election times too short for a busy machine make leaders come and go: only single members use these. */
+/**
+ * Only single members use these, because such short timeouts cause leader churn on a busy machine.
+ */
 const quickFlags = ['--heartbeat-interval=20', '--election-timeout=200', '--unsafe-no-fsync'];
 const clusterFlags = ['--heartbeat-interval=100', '--election-timeout=1000', '--unsafe-no-fsync'];
 const startMaxMs = 20_000;
 
-/** `frontdesk etcd`, to be started in etcd's place. */
+/** The command that runs `frontdesk etcd` instead of etcd. */
 export const frontdeskEtcd: readonly string[] = [process.execPath, program, 'etcd'];
 
 interface Place {
@@ -57,19 +64,19 @@ export class EtcdProcess {
     this.#running = running;
   }
 
-  /** A cluster of one. */
+  /** Starts a single-member cluster. */
   static async start(options: EtcdOptions = {}): Promise<EtcdProcess> {
     const [only] = await startMembers(1, options);
     if (only === undefined) throw new Error('no member');
     return only;
   }
 
-  /** For startMembers. */
+  /** Starts one member. Only startMembers calls this. */
   static async launch(place: Place): Promise<EtcdProcess> {
     return new EtcdProcess(place, await launch(place));
   }
 
-  /** http(s)://127.0.0.1:PORT; the same after a restart. */
+  /** The client URL, http(s)://127.0.0.1:PORT. It does not change on restart. */
   get endpoint(): string {
     return this.#place.endpoint;
   }
@@ -86,7 +93,10 @@ export class EtcdProcess {
     return this.#running.child;
   }
 
-  /** Nothing answers any more, connections stay open. The signal alone lets it run on for a moment. */
+  /**
+   * Suspends the process and leaves its connections open. Waits until it has stopped, because
+   * SIGSTOP takes effect asynchronously.
+   */
   async pause(): Promise<void> {
     this.child.kill('SIGSTOP');
     while (!(await isStopped(this.child))) continue;
@@ -96,33 +106,36 @@ export class EtcdProcess {
     this.child.kill('SIGCONT');
   }
 
-  /** SIGKILL; the folder stays for `restart`. */
+  /** Sends SIGKILL and keeps the data directory for `restart`. */
   async kill(): Promise<void> {
     this.child.kill('SIGKILL');
     await this.#running.exited;
   }
 
-  /** SIGTERM; the folder stays for `restart`. */
+  /** Sends SIGTERM and keeps the data directory for `restart`. */
   async terminate(): Promise<void> {
     this.child.kill('SIGTERM');
     this.child.kill('SIGCONT');
     await this.#running.exited;
   }
 
-  /** Same folder, same ports; kills what still runs. */
+  /** Kills the process if it is running, and starts it with the same data directory and ports. */
   async restart(): Promise<void> {
     await this.kill();
     this.#running = await launch(this.#place);
   }
 
-  /** Ends it for good and removes its folder if it made it. Hard, since nobody needs the data any more. */
+  /**
+   * Kills the process and removes a temporary data directory. A graceful shutdown is unnecessary
+   * because the data is no longer used.
+   */
   async stop(): Promise<void> {
     await this.kill();
     if (this.#place.ownsFolder) await rm(this.dataDir, { recursive: true, force: true });
   }
 }
 
-/** Three (or so) members of one cluster, all of them started. */
+/** Starts a cluster of `size` members. */
 export function startEtcdCluster(
   size = 3,
   options: Omit<EtcdOptions, 'dataDir'> = {},
@@ -130,7 +143,7 @@ export function startEtcdCluster(
   return startMembers(size, options);
 }
 
-/** Runs `etcdctl ARGS` against these endpoints; never rejects. */
+/** Runs `etcdctl ARGS` against the endpoints. Never rejects. */
 export function etcdctl(
   args: readonly string[],
   endpoints: readonly string[],
@@ -160,7 +173,7 @@ interface Running {
 }
 
 async function startMembers(size: number, options: EtcdOptions): Promise<readonly EtcdProcess[]> {
-  // A free port can be gone by the time etcd binds it: then all is tried again with others.
+  // Another process can take a free port before etcd binds it, so retry with new ports.
   for (let attempt = 1; ; attempt++) {
     const places = await makePlaces(size, options);
     const results = await Promise.allSettled(places.map((place) => EtcdProcess.launch(place)));
@@ -232,7 +245,7 @@ async function launch(place: Place): Promise<Running> {
   return { child, exited };
 }
 
-/** A test run that ends in the middle must not leave an etcd behind. */
+/** Kills the child when the test process exits, so that an aborted run leaves no etcd behind. */
 async function endsWithTests(child: ChildProcess): Promise<void> {
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
@@ -247,7 +260,7 @@ async function readyToServe(child: ChildProcess, exited: Promise<void>): Promise
   const ready = new Promise<void>((resolve) => {
     const look = (chunk: Buffer): void => {
       told += chunk.toString();
-      // Its first words of it come before the port is bound by all; this one comes when clients are served.
+      // Earlier log lines appear before all ports are bound. These appear when clients are served.
       if (!/serving client (traffic|requests)|ready to serve client requests/.test(told)) return;
       stderr.removeListener('data', look);
       stderr.resume();
@@ -278,7 +291,7 @@ async function removeIfOwned({ ownsFolder, dataDir }: Place): Promise<void> {
   if (ownsFolder) await rm(dataDir, { recursive: true, force: true });
 }
 
-/** By the state that ps tells: T. */
+/** Returns true if ps reports the state T (stopped). */
 function isStopped({ pid = 0 }: ChildProcess): Promise<boolean> {
   return new Promise((resolve, reject) => {
     execFile('ps', ['-o', 'state=', '-p', String(pid)], (error, stdout) => {

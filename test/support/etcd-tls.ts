@@ -1,4 +1,4 @@
-// Certificates for a real etcd that asks its clients for theirs, and for one such client.
+// Creates certificates for an etcd that requires client certificates, and for one client.
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import type { EtcdClientTls } from '../../store/index.js';
 import type { EtcdTls } from './etcd-process.js';
 
 export interface EtcdTlsDesk {
-  /** To be removed by who asked for it. */
+  /** The caller must remove this directory. */
   readonly folder: string;
   readonly server: EtcdTls;
   readonly clientFiles: EtcdTls;

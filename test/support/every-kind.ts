@@ -1,16 +1,16 @@
-// everyKind: the smallest object of each kind that can be created, with what its status may be patched to.
-// conformance-verbs.test.ts fails when discovery lists a kind that is missing here.
+// A minimal valid object of every kind, with a status patch for each. The verb conformance test
+// fails if discovery lists a kind that is missing here.
 type Rest = Readonly<Record<string, unknown>>;
 
 export interface KindCase {
-  /** `apps/v1/deployments` */
+  /** For example `apps/v1/deployments`. */
   readonly path: string;
   readonly isNamespaced: boolean;
   readonly kind: string;
   readonly body: Rest;
-  /** What to patch into status; undefined: the kind has no /status. */
+  /** A status patch, or undefined if the kind has no /status. */
   readonly status?: Rest;
-  /** Names are not free (an IPAddress's). */
+  /** Generates names for kinds that restrict them, such as IPAddress. */
   readonly name?: (serial: number) => string;
 }
 
@@ -78,7 +78,7 @@ const core: readonly KindCase[] = [
     message: 'm',
     type: 'Normal',
   }),
-  // Which leaves the others in peace.
+  // This limit does not affect the other objects.
   local('v1/limitranges', 'LimitRange', {
     spec: { limits: [{ type: 'PersistentVolumeClaim', max: { storage: '2Gi' } }] },
   }),

@@ -1,8 +1,9 @@
-// expectFailure: the answer is a Status as kube-apiserver sends it, with this code, reason and (part of a) message.
+// Asserts that a response is a kube-apiserver Status with the given code, reason and message
+// substring.
 import { expect } from '@jest/globals';
 import type { Answer } from './api-client.js';
 
-/** Code and reason, as `404 NotFound`. */
+/** The code and reason, such as `404 NotFound`. */
 export type Failure = `${number} ${string}`;
 
 export function expectFailure(answer: Answer, failure: Failure, message: string): void {

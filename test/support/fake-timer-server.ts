@@ -1,4 +1,4 @@
-// A server in this process, in memory, whose minutes pass when the test says so; spoken to over HTTPS.
+// An in-process, in-memory HTTPS server whose long timers fire only when the test triggers them.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ export class PatientServer {
     return new PatientServer(api, clock, running, folder);
   }
 
-  /** Forgets all revisions before now, `oldRevision` among them. */
+  /** Triggers compaction until `oldRevision` is no longer readable. */
   async compact(oldRevision: string): Promise<void> {
     // The compactor keeps the newest revision, so there must be a newer one.
     await this.api.post('/api/v1/namespaces', { metadata: { generateName: 'newer-' } });

@@ -1,5 +1,5 @@
-// A port before another one, on a network that can fail without hanging up: `silent` swallows everything, and a connection
-// that has lost something so says nothing ever after; `garbled` swallows every other byte.
+// A TCP proxy that injects network faults without closing connections. `silent` drops all data, and
+// a connection that has lost data stays silent afterwards. `garbled` drops every other byte.
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
@@ -7,7 +7,7 @@ export type NetworkFault = 'silent' | 'garbled';
 
 export class FaultyPort {
   fault: NetworkFault | undefined;
-  /** Connections so far, and those of them that the other side has given up. */
+  /** The number of accepted connections. `ended` counts those that the client has closed. */
   accepted = 0;
   ended = 0;
   readonly #server: Server;

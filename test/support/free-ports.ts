@@ -1,6 +1,6 @@
-// Ports of 127.0.0.1 for servers that must know theirs before they start. They lie below the range that systems take for
-// outgoing connections, so nothing takes one between being found free and being bound; processes of tests that run side by
-// side begin to look at different places.
+// Finds free ports on 127.0.0.1 for servers that must know their port before they start. The ports
+// are below the ephemeral range, so outgoing connections cannot take one before it is bound.
+// Parallel test processes start at different offsets.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 

@@ -1,11 +1,12 @@
-// Garbage collection on demand, for tests of what is let go of.
+// Forces garbage collection, for tests that check that memory is released.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 export async function collectGarbage(): Promise<void> {
   setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as () => void; // as: the flag has just made it
-  // A WeakRef holds its object until the end of the turn it was looked at in.
+  // Safe because --expose-gc defines this function.
+  const collect = runInNewContext('gc') as () => void;
+  // A WeakRef keeps its target alive until the end of the job that last accessed it.
   await new Promise(setImmediate);
   collect();
 }

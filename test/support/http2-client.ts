@@ -1,4 +1,4 @@
-// Http2Client: one connection of HTTP/2 to a TestServer, with as many requests at a time as one likes.
+// One HTTP/2 connection to a TestServer, with any number of concurrent requests.
 import { once } from 'node:events';
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
 import type { Answer, Ask, TestServer } from './running-server.js';
@@ -10,7 +10,7 @@ export class Http2Client {
     this.session = session;
   }
 
-  /** With the admin's certificate unless `asAdmin` is false. */
+  /** Connects with the admin certificate unless `asAdmin` is false. */
   static async connect(server: TestServer, asAdmin = true): Promise<Http2Client> {
     const { options } = asAdmin ? server.admin : server.nobody;
     const { ca, cert, key } = options;
@@ -19,7 +19,7 @@ export class Http2Client {
       ...(cert !== undefined && { cert }),
       ...(key !== undefined && { key }),
     });
-    // A lost connection shows in what is asked over it.
+    // A lost connection surfaces as errors on its streams.
     session.on('error', () => undefined);
     await once(session, 'remoteSettings');
     return new Http2Client(session);
@@ -36,7 +36,7 @@ export class Http2Client {
     const stream = this.begin(path, ask);
     const chunks: Buffer[] = [];
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-    // as: what the event gives
+    // Safe because the `response` event passes the headers first.
     const [headers] = (await once(stream, 'response')) as [Record<string, string | string[]>];
     if (!stream.readableEnded) await once(stream, 'end');
     const body = Buffer.concat(chunks);
@@ -47,7 +47,8 @@ export class Http2Client {
       body,
       text,
       get json() {
-        return JSON.parse(text) as Record<string, unknown>; // as: tests look at what they expect
+        // Safe because tests assert the fields that they read.
+        return JSON.parse(text) as Record<string, unknown>;
       },
     };
   }
@@ -62,7 +63,7 @@ export class Http2Client {
   }
 }
 
-/** Resolves with the lines of a watch once `isEnough` says so. */
+/** Reads a watch stream until `isEnough` returns true, and resolves with the text so far. */
 export async function readLines(
   stream: ClientHttp2Stream,
   isEnough: (text: string) => boolean,

@@ -1,5 +1,6 @@
-// A program that ends at once: over HTTP/2, a connection breaks at the moment at which a compressed answer begins, while a watch is
-// open on it, too. Node could be made to send empty frames for such an answer without end: http2-left.test.ts kills it then.
+// A child process that should exit immediately. It breaks an HTTP/2 connection, which also carries
+// a watch, just as a compressed response starts. Node.js could be made to send empty frames for
+// that response forever, in which case the test kills this process.
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -24,7 +25,10 @@ const type = { code: 200, contentType: 'text/plain' };
 const large: Reply = { type: 'bytes', ...type, body: Buffer.alloc(1_000_000) };
 const watch: Reply = { type: 'stream', ...type, start: () => undefined };
 
-/** Node tells of the broken connection after this turn, and before the next, in which the head would leave. */
+/**
+ * Node.js reports the broken connection after this event-loop iteration and before the next, in
+ * which the response headers would be sent.
+ */
 async function answer({ request }: Call): Promise<Reply> {
   if (request.url === '/watch') return watch;
   await nextTurn();
@@ -32,7 +36,7 @@ async function answer({ request }: Call): Promise<Reply> {
   return large;
 }
 
-// What the answer needs is there: waiting for it would take turns.
+// Preloads the modules that the response needs, because loading them would change the timing.
 await Promise.all([import('node:zlib'), import('node:stream/promises')]);
 const listener = await Listener.listen(config, answer, systemClock, () => undefined);
 const session = connect(`https://127.0.0.1:${listener.port}`, { rejectUnauthorized: false });

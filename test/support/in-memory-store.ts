@@ -1,4 +1,4 @@
-// The state machine alone as a store, for tests of what stands on one.
+// Exposes the bare state machine as a store, for tests of code that depends on one.
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { KeyValueStore } from '../../store/kv.js';
 import { LocalStore } from '../../store/state/local-store.js';
@@ -7,7 +7,7 @@ import { memoryTables } from '../../store/backend/backend.js';
 
 const quotaBytesDefault = 2 * 2 ** 30;
 
-/** A store in memory without log or disk: gone with the process. Leases expire by `clock`. */
+/** Opens an in-memory store without a WAL or persistence. Leases expire according to `clock`. */
 export function openInMemoryStore(
   clock: Clock = systemClock,
   quotaBytes: number = quotaBytesDefault,

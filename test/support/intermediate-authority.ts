@@ -1,4 +1,4 @@
-// An authority that another one vouches for: the certificates of its users are sent together with its own.
+// Creates intermediate CAs. Clients send the intermediate certificate along with their own.
 import { createPrivateKey, createPublicKey, sign } from 'node:crypto';
 import { createAuthority, type KeyPair, type Validity } from '../../apiserver/pki/certificates.js';
 import {
@@ -14,7 +14,7 @@ import {
   truth,
 } from '../../apiserver/pki/der-writer.js';
 
-/** `above`: who vouches for it, and by which name. */
+/** Creates a CA certificate that is signed by `issuer`. */
 export function createIntermediate(
   commonName: string,
   above: KeyPair & { readonly commonName: string },

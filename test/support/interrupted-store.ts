@@ -1,12 +1,13 @@
-// A store that can be cut off: its running watches end with an error and every call fails, until it is back.
+// Simulates a store outage: running watches end with an error, and reads and transactions fail
+// until the outage ends.
 import { StoreError, type KeyValueStore } from '../../store/index.js';
 
 export class Interruption {
   #cut = new AbortController();
   #isDown = false;
-  /** Calls that failed. */
+  /** The number of calls that failed. */
   refused = 0;
-  /** What others see, who are not cut off. */
+  /** The underlying store, which the outage does not affect. */
   beneath!: KeyValueStore;
 
   readonly around = (store: KeyValueStore): KeyValueStore => {

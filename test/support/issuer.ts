@@ -1,4 +1,4 @@
-// An OpenID Connect issuer: an HTTPS server that says who it is and which keys it signs with, and tokens made with them.
+// A test OIDC issuer: an HTTPS server for the discovery document and JWKS, and a token signer.
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { exportJWK, generateKeyPair, SignJWT, type CryptoKey, type JWK } from 'jose';
@@ -16,7 +16,7 @@ export interface IssuerKey {
 
 export interface TokenHead {
   readonly key?: IssuerKey;
-  /** Undefined: the key's own. */
+  /** The key ID. Default: the ID of the signing key. An explicit undefined omits it. */
   readonly kid?: string | undefined;
 }
 
@@ -29,17 +29,17 @@ export async function issuerKey(id: string, algorithm = 'RS256'): Promise<Issuer
 }
 
 export class TestIssuer {
-  /** Paths that were asked for. */
+  /** The paths of the requests received so far. */
   readonly asked: string[] = [];
   keys: readonly IssuerKey[];
-  /** Answers 503 while it is. */
+  /** While true, the issuer responds with 503. */
   isAway = false;
-  /** Never answers what it is asked while it is. */
+  /** While true, the issuer never responds. */
   isSilent = false;
-  /** Answers that another protocol follows, while it is. */
+  /** While true, the issuer responds with 101 Switching Protocols. */
   switchesProtocol = false;
   readonly url: string;
-  /** PEM. */
+  /** The CA certificate, in PEM. */
   readonly authority: string;
   /** The serving certificate, in PEM. */
   readonly certificate: string;
@@ -51,7 +51,8 @@ export class TestIssuer {
     certificate: string,
     keys: readonly IssuerKey[],
   ) {
-    const { port } = server.address() as AddressInfo; // as: it listens
+    // Safe because the server is listening on a TCP port.
+    const { port } = server.address() as AddressInfo;
     this.url = `https://127.0.0.1:${port}`;
     this.authority = authority;
     this.certificate = certificate;
@@ -90,7 +91,7 @@ export class TestIssuer {
     );
   }
 
-  /** `claims` may replace who has made it, for whom, and how long it holds. */
+  /** Signs a token. `claims` can override the issuer, audience, subject and validity period. */
   token(claims: Record<string, unknown> = {}, head: TokenHead = {}): Promise<string> {
     const key = head.key ?? this.keys[0];
     if (key === undefined) throw new Error('the issuer has no key');

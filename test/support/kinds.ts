@@ -1,9 +1,9 @@
-// The built-in kinds, as a server has them.
+// The built-in kinds, configured as in a server.
 import { customResourceDefinition } from '../../apiserver/crd/crd-strategy.js';
 import type { Kind } from '../../apiserver/kinds/kind.js';
 import { builtInKinds } from '../../apiserver/kinds/built-in-kinds.js';
 
-/** With addresses for Services from this range. */
+/** Returns the built-in kinds with the given Service CIDR. */
 export const kindsOver = (range: string): Readonly<Record<string, Kind>> =>
   builtInKinds({
     serviceIpRanges: [range],

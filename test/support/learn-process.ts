@@ -1,10 +1,10 @@
-// `frontdesk learn` as somebody starts it: three members, the page's link, and a kubeconfig. Ctrl-C ends it.
+// Runs `frontdesk learn` and reads the console link and kubeconfig path from its output.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { program } from './program.js';
 
 export class LearnProcess {
-  /** Lets one browser in, once. */
+  /** A single-use login link for the console. */
   readonly link: string;
   readonly kubeconfig: string;
   readonly #child: ChildProcess;

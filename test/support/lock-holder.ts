@@ -1,4 +1,5 @@
-// A child process for the tests of the lock: takes it, says so in one line, and keeps it until it is killed.
+// The child process of the data directory lock tests. It takes the lock, prints one line and holds
+// the lock until it is killed.
 import { createServer } from 'node:net';
 import { lockDataFolder } from '../../store/data-dir.js';
 

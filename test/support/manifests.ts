@@ -1,4 +1,4 @@
-// Valid manifests of several kinds, with enough in each that a change anywhere has something to break.
+// Valid manifests of several kinds, with enough fields for mutations to exercise validation.
 const labels = { app: 'web', tier: 'front' };
 
 const template = {
@@ -45,7 +45,7 @@ export interface Manifest {
   readonly object: { readonly metadata: { readonly name: string } };
 }
 
-/** `name` is the object's own; the namespace is the URL's. */
+/** Returns manifests named `name`. The namespace appears only in the collection URL. */
 export function manifests(namespace: string, name: string): [Manifest, ...Manifest[]] {
   const of = (base: string, plural: string, kind: string, rest: object): Manifest => ({
     collection: `${base}/namespaces/${namespace}/${plural}`,
@@ -54,7 +54,7 @@ export function manifests(namespace: string, name: string): [Manifest, ...Manife
       kind,
       metadata: { name, labels, annotations: { note: 'ünï' }, finalizers: [] },
       ...rest,
-    } as Manifest['object'], // as: metadata is there
+    } as Manifest['object'], // Safe because metadata is set above.
   });
   const selector = { matchLabels: labels };
   return [

@@ -1,12 +1,12 @@
-// Jest reporter: after jest's own summary, one plain line that any tool can read.
+// A Jest reporter that prints a one-line, machine-readable summary after Jest's own.
 import { writeSync } from 'node:fs';
 
 export default class PlainSummary {
   onRunComplete(_contexts, results) {
     const skipped = results.numPendingTests + results.numTodoTests;
-    // A suite that could not even load counts as a failure.
+    // A suite that failed to load counts as a failure.
     const failed = results.numFailedTests + results.numRuntimeErrorTestSuites;
-    // How describeWithEtcd and describeWithBrowser name what could not run.
+    // describeWithEtcd and describeWithBrowser put these prefixes on skipped suites.
     const tests = results.testResults.flatMap((file) => file.testResults);
     const notRunFor = (reason) =>
       tests.filter((test) => test.ancestorTitles.some((title) => title.startsWith(reason))).length;
@@ -19,7 +19,7 @@ export default class PlainSummary {
         ? ''
         : `${notRun} tests compare with a real etcd and were not run: install etcd and etcdctl (Debian: etcd-server, etcd-client)\n`;
     const tail = skipped > 0 ? `, ${skipped} skipped` : '';
-    // Jest's own summary is printed after this; the line comes last.
+    // Jest prints its summary after this hook, so writing on exit keeps this line last.
     process.once('exit', () => {
       writeSync(
         2,

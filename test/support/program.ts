@@ -1,5 +1,5 @@
-// The program that tests start: the bundle, as users run it (and it starts twice as fast), where there is one; a build
-// of its own folder has the modules only.
+// The entry point that tests start. The bundle is preferred because users run it and it starts
+// twice as fast. A build in a separate directory has only the unbundled modules.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

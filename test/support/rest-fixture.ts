@@ -1,4 +1,4 @@
-// Desk: the whole API server below HTTP, over an in-memory store, with a clock that stands still until moved.
+// Runs the API server below the HTTP layer, over an in-memory store and a manually advanced clock.
 import { AdmissionChain } from '../../apiserver/admission/chain.js';
 import { lookupAllIn, lookupIn, lookupInNamespace } from '../../apiserver/admission/listers.js';
 import { admissionPlugins } from '../../apiserver/admission/plugins/default-plugins.js';
@@ -24,7 +24,7 @@ import { openInMemoryStore } from './in-memory-store.js';
 import { SteppedClock } from './stepped-clock.js';
 import { kindsOver } from './kinds.js';
 
-/** What a test asks for; the rest has sensible values. */
+/** A request in a test. Omitted fields get defaults. */
 export interface Ask {
   readonly resource: string;
   readonly group?: string;
@@ -53,7 +53,7 @@ export class Desk {
   readonly warnings: string[] = [];
   private readonly aborter = new AbortController();
 
-  /** `around`: puts something between the server and its store, as a network or a disk. */
+  /** `decorateStore` wraps the store, for example to simulate latency or an outage. */
   constructor(
     served: Readonly<Record<string, Kind>> = kindsOver('10.0.0.0/24'),
     around: (store: KeyValueStore) => KeyValueStore = (store) => store,
@@ -105,7 +105,7 @@ export class Desk {
     return this.aborter.signal;
   }
 
-  /** With the namespace `default`. */
+  /** Starts the watch caches and creates the namespace `default`. */
   async open(): Promise<this> {
     await this.deps.caches.start(this.aborter.signal);
     await this.create({ resource: 'namespaces', body: { metadata: { name: 'default' } } });
@@ -176,7 +176,7 @@ export class Desk {
     return { names: items.map((item) => item.metadata.name ?? ''), items, page: reply.page };
   }
 
-  /** The ApiError of a refused request; fails when it is not refused. */
+  /** Returns the ApiError of a rejected request. Throws if the request succeeds. */
   async refusal(verb: Verb, ask: Ask): Promise<ApiError> {
     try {
       await this.handle(verb, ask);
@@ -194,7 +194,7 @@ export class Desk {
     return log;
   }
 
-  /** Resolves once every watcher has been offered what is written so far. */
+  /** Resolves when all writes so far have been dispatched to every watcher. */
   async settle(): Promise<void> {
     const { caches } = this.deps;
     await caches.reached(await caches.freshness.revision());
@@ -224,7 +224,7 @@ export class WatchLog {
     this.isEnded = true;
   }
 
-  /** `ADDED a`, `MODIFIED a`, ... */
+  /** The events as strings, such as `ADDED a` and `MODIFIED a`. */
   get lines(): string[] {
     return this.events.map(({ type, object }) =>
       `${type} ${object.metadata.name ?? (type === 'ERROR' ? (object['message'] as string) : '')}`.trim(),

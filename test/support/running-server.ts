@@ -1,4 +1,4 @@
-// A server in this process, in memory on a free port, and plain HTTPS requests to it.
+// An in-process, in-memory server on a free port, with helpers for plain HTTPS requests.
 import { mkdtemp, rm } from 'node:fs/promises';
 import type { IncomingHttpHeaders } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
@@ -21,9 +21,9 @@ export interface Ask {
   readonly method?: string;
   readonly headers?: Record<string, string | string[]>;
   readonly body?: string | Uint8Array;
-  /** Default true: with the admin's client certificate. */
+  /** Whether to present the admin client certificate. Default: true. */
   readonly asAdmin?: boolean;
-  /** Instead of the admin's. */
+  /** An agent to use instead of the admin's. */
   readonly agent?: Agent;
 }
 
@@ -87,7 +87,8 @@ export class TestServer {
             body,
             text,
             get json() {
-              return JSON.parse(text) as Record<string, unknown>; // as: tests look at what they expect
+              // Safe because tests assert the fields that they read.
+              return JSON.parse(text) as Record<string, unknown>;
             },
           });
         });

@@ -1,5 +1,5 @@
-// A real frontdesk process: started on a free port with its own folder, known to be ready by its ready line,
-// stopped as a user would (SIGTERM) or as a crash would (SIGKILL).
+// Runs a real frontdesk process on a free port with its own data directory and waits for its ready
+// line. It can be terminated (SIGTERM) or killed (SIGKILL).
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -13,7 +13,9 @@ export interface Exit {
   readonly signal: NodeJS.Signals | null;
 }
 
-/** Tests list the ConfigMaps of a namespace: those that they made are all there are. */
+/**
+ * Disables the root CA publisher, so that a namespace has only the ConfigMaps that a test creates.
+ */
 export const ownMapsOnly = '--controllers=*,-root-ca-certificate-publisher-controller';
 
 export class ServerProcess {
@@ -38,7 +40,7 @@ export class ServerProcess {
     this.#exited = running.exited;
   }
 
-  /** `dataDir` undefined: a new folder, removed by `stop`. */
+  /** Starts a server. Without `dataDir`, it uses a temporary directory that `stop` removes. */
   static async start(args: readonly string[] = [], dataDir?: string): Promise<ServerProcess> {
     const folder = dataDir ?? (await mkdtemp(join(tmpdir(), 'frontdesk-')));
     const running = launch([
@@ -59,7 +61,7 @@ export class ServerProcess {
     return new ServerProcess(folder, dataDir === undefined, ready, running);
   }
 
-  /** SIGTERM; resolves when the process has ended. */
+  /** Sends the signal and resolves when the process has exited. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<Exit> {
     this.child.kill(signal);
     const exit = await this.#exited;
@@ -67,13 +69,13 @@ export class ServerProcess {
     return exit;
   }
 
-  /** As a power cut: nothing gets to run any more. */
+  /** Sends SIGKILL, so that no shutdown code runs. */
   kill(): Promise<Exit> {
     return this.stop('SIGKILL');
   }
 }
 
-/** Runs the command line to its end. */
+/** Runs a CLI command to completion. */
 export async function runCommand(
   args: readonly string[],
   env?: NodeJS.ProcessEnv,
@@ -94,7 +96,8 @@ function launch(
   const stdio = ['ignore', 'pipe', 'pipe'] as const;
   const child = spawn(process.execPath, [program, ...args], { stdio: [...stdio], env });
   const exited = once(child, 'close').then(([code, signal]) => ({
-    code: code as number | null, // as: node's `close` event carries these two
+    // Safe because the `close` event passes the exit code and the signal.
+    code: code as number | null,
     signal: signal as NodeJS.Signals | null,
   }));
   return { child, exited };
@@ -106,7 +109,7 @@ async function readyLine(child: ChildProcess): Promise<{ url: string; kubeconfig
     const match = /^frontdesk is ready: (\S+) kubeconfig (.+)$/.exec(line);
     const [, url, kubeconfigPath] = match ?? [];
     if (url !== undefined && kubeconfigPath !== undefined) {
-      // What comes later must not fill the pipe.
+      // Drains later output so that the pipe does not fill.
       child.stdout.resume();
       return { url, kubeconfigPath };
     }

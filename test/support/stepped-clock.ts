@@ -1,4 +1,4 @@
-// SteppedClock: time stands still until a test moves it; due tasks then run in order.
+// A fake clock that moves only when a test advances it. Due timers then run in order.
 import type { Clock } from '../../store/index.js';
 
 interface Task {

@@ -1,11 +1,14 @@
-// What the system knows about a connection on 127.0.0.1.
+// Inspects the kernel's state for a TCP connection on 127.0.0.1.
 import { readFile } from 'node:fs/promises';
 
-/** Timers in /proc/net/tcp: one that asks the other side whether it is there, and one for bytes that it has not confirmed yet. */
+/** Timer codes in /proc/net/tcp: keepalive, and retransmission of unacknowledged data. */
 const asking = '02';
 const unconfirmed = '01';
 
-/** Whether the system will ask a client that says nothing. Elsewhere than on Linux nobody tells: true. */
+/**
+ * Returns true if TCP keepalive is active on the connection. Always true on systems other than
+ * Linux, where this cannot be checked.
+ */
 export async function asksWhenSilent(serverPort: number, clientPort = 0): Promise<boolean> {
   if (process.platform !== 'linux') return true;
   const hex = (port: number): string => `:${port.toString(16).toUpperCase().padStart(4, '0')}`;

@@ -1,5 +1,5 @@
-// WatchStream: one open watch, its events in the order they came. `next` waits for the next one; `until` reads
-// on to a condition; both reject when the stream ends first.
+// Collects the events of one open watch in order. `next` waits for one event, and `until` reads up
+// to a condition. Both reject if the stream ends first.
 import type { IncomingMessage } from 'node:http';
 import type { Json } from './api-client.js';
 
@@ -9,9 +9,9 @@ export interface Seen {
 }
 
 export class WatchStream {
-  /** Everything so far. */
+  /** All events received so far. */
   readonly events: Seen[] = [];
-  /** Resolves when the server ends it, or it breaks. */
+  /** Resolves when the server ends the stream or the connection fails. */
   readonly ended: Promise<void>;
   private readonly response: IncomingMessage;
   private rest = '';
@@ -51,7 +51,7 @@ export class WatchStream {
     }
   }
 
-  /** The events up to and including the first that fits. */
+  /** Returns the events up to and including the first that matches. */
   async until(isLast: (event: Seen) => boolean): Promise<Seen[]> {
     const seen: Seen[] = [];
     for (;;) {
@@ -68,7 +68,8 @@ export class WatchStream {
   private take(text: string): void {
     const lines = (this.rest + text).split('\n');
     this.rest = lines.pop() ?? '';
-    for (const line of lines) this.events.push(JSON.parse(line) as Seen); // as: a watch's lines
+    // Safe because each line of a watch is one event.
+    for (const line of lines) this.events.push(JSON.parse(line) as Seen);
     if (lines.length > 0) this.wake();
   }
 }

@@ -1,4 +1,4 @@
-// A webhook as an operator has it: an HTTPS server with a certificate of its own that answers what the test says.
+// A test webhook: an HTTPS server with its own CA and a response that the test controls.
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { createAuthority, createServerCertificate } from '../../apiserver/pki/certificates.js';
@@ -18,27 +18,33 @@ export interface Review {
   };
 }
 
-/** What stands in `response`, without its uid; a text is sent as it is; undefined: never an answer. */
+/**
+ * Returns the `response` of the review without its UID, a string to send unchanged, or undefined to
+ * never respond.
+ */
 export type Answer = (review: Review, path: string) => object | string | undefined;
 
 export interface WebhookServer {
   readonly url: string;
-  /** As clientConfig takes it. */
+  /** The CA certificate in the Base64 format of clientConfig. */
   readonly caBundle: string;
-  /** PEM: what it shows. */
+  /** The serving certificate, in PEM. */
   readonly certificate: string;
   readonly reviews: Review[];
-  /** Who the last one was from, as its Authorization says. */
+  /** The Authorization header of the latest request. */
   authorization: string | undefined;
-  /** Closes a kept connection when it is used again, as a server does that has just found it idle. */
+  /**
+   * Closes a keep-alive connection when it is reused, like a server whose idle timeout has just
+   * expired.
+   */
   closesKept: boolean;
-  /** Answers that another protocol follows, which nobody has asked for. */
+  /** Responds with an unsolicited 101 Switching Protocols. */
   switchesProtocol: boolean;
   answer: Answer;
   close(): Promise<void>;
 }
 
-/** Nobody has asked for it. */
+/** An unsolicited protocol upgrade response. */
 export const switching =
   'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: x\r\n\r\n';
 
@@ -64,7 +70,8 @@ export async function startWebhook(answer: Answer): Promise<WebhookServer> {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
-      const review = JSON.parse(Buffer.concat(chunks).toString()) as Review; // as: what an API server sends
+      // Safe because the API server sends reviews in this format.
+      const review = JSON.parse(Buffer.concat(chunks).toString()) as Review;
       reviews.push(review);
       made.authorization = request.headers.authorization;
       if (made.switchesProtocol) {
@@ -87,7 +94,8 @@ export async function startWebhook(answer: Answer): Promise<WebhookServer> {
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo; // as: it listens
+  // Safe because the server is listening on a TCP port.
+  const { port } = server.address() as AddressInfo;
   const made: WebhookServer = {
     url: `https://127.0.0.1:${port}`,
     caBundle: Buffer.from(authority.certificate).toString('base64'),

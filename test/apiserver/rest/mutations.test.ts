@@ -1,5 +1,5 @@
-// Valid manifests with random damage: whatever comes, the answer is an object or an ApiError below 500, and what
-// was stored can be read back.
+// Fuzzes the REST layer with mutated manifests. Every response must be an object or an ApiError
+// below 500, and every stored object must be readable.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
@@ -100,7 +100,7 @@ const manifests: readonly (Ask & { body: Value })[] = [
   },
 ];
 
-/** Replaces, removes or adds something somewhere. */
+/** Replaces the value that `path` selects with `junk`, or adds `junk` to it. */
 function damage(value: Value, path: readonly number[], junk: Value): Value {
   const [step = 0, ...rest] = path;
   if (Array.isArray(value)) {
@@ -135,7 +135,7 @@ const junk = fc.oneof(
   fc.jsonValue({ maxDepth: 2 }) as fc.Arbitrary<Value>,
 );
 
-describe('a damaged manifest', () => {
+describe('a mutated manifest', () => {
   let desk: Desk;
   beforeAll(async () => {
     desk = await new Desk().open();
@@ -147,14 +147,14 @@ describe('a damaged manifest', () => {
       const { object } = await desk.ask(verb, ask);
       return object.metadata.name;
     } catch (error) {
-      // Not an ApiError: the test fails with the error itself.
+      // Any error other than an ApiError fails the test.
       if (!(error instanceof ApiError)) throw error;
       if (error.code >= 500) throw new Error(`${error.code} ${error.message}`, { cause: error });
       return undefined;
     }
   };
 
-  it('is refused with a 4xx or stored so that it can be read, patched and deleted', async () => {
+  it('is rejected with a 4xx or stored so that it can be read, patched and deleted', async () => {
     const steps = fc.array(fc.nat({ max: 8 }), { maxLength: 6 });
     await fc.assert(
       fc.asyncProperty(

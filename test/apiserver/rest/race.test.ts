@@ -4,7 +4,7 @@ import { Desk, type Answer, type WatchLog } from '../../support/rest-fixture.js'
 const maps = { resource: 'configmaps' };
 const names = ['a', 'b', 'c', 'd', 'e', 'f'];
 
-/** A small generator, so that a failure can be run again from its seed. */
+/** A seeded random number generator, so that failures are reproducible. */
 function generator(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
@@ -34,11 +34,11 @@ async function write(desk: Desk, pick: (below: number) => number): Promise<void>
         });
     }
   } catch {
-    // Not there, or there already: the others were first.
+    // NotFound and AlreadyExists are expected, because the writers race.
   }
 }
 
-/** What a client knows that listed and then followed the watch; fails on any event out of order. */
+/** Replays watch events over a list result, as a client does. Fails on an out-of-order event. */
 function follow(
   listed: readonly Answer['object'][],
   log: WatchLog,
@@ -60,7 +60,7 @@ function follow(
   return new Map([...known].sort(([a = ''], [b = '']) => (a < b ? -1 : 1)));
 }
 
-describe('list and watch while others write', () => {
+describe('list and watch under concurrent writes', () => {
   it.each([1, 2, 3, 4, 5])('see every event exactly once (seed %i)', async (seed) => {
     const desk = await new Desk().open();
     const pick = generator(seed);

@@ -1,4 +1,5 @@
-// What was invalid before may stay in an updated object where Kubernetes lets it, and only there.
+// Tests validation ratcheting: an update may keep an already invalid value only where Kubernetes
+// allows it.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk, type Ask } from '../../support/rest-fixture.js';
@@ -65,7 +66,7 @@ const hooks = {
 };
 const budgets = { group: 'policy', resource: 'poddisruptionbudgets' };
 
-describe('an old value that is invalid today may stay:', () => {
+describe('an update may keep an existing invalid value in', () => {
   it.each<[string, Ask, JsonObject, JsonObject]>([
     [
       'a label in a pod affinity',
@@ -165,13 +166,14 @@ describe('an old value that is invalid today may stay:', () => {
       { spec: { minAvailable: -1 } },
     ],
     [
-      'what webhooks had to say',
+      'the fields of a webhook configuration',
       hooks,
       { webhooks: [hook, hook] },
       { webhooks: [{ ...hook, matchConditions: [{ name: 'a', expression: 'other' }] }] },
     ],
   ])('%s', async (_what, ask, body, worse) => {
-    const name = (body['metadata'] as KubeObject['metadata'] | undefined)?.name ?? 'old'; // as: the tests' own
+    // Safe because the test table defines these bodies.
+    const name = (body['metadata'] as KubeObject['metadata'] | undefined)?.name ?? 'old';
     const whole = { metadata: { name: `${name}x` }, ...body };
     expect((await desk.refusal('create', { ...ask, body: whole })).code).toBe(422);
     await store(ask, body, name);
@@ -181,7 +183,7 @@ describe('an old value that is invalid today may stay:', () => {
   });
 });
 
-it('judges at /status the status alone, and elsewhere all else', async () => {
+it('validates only the status at /status, and everything except the status otherwise', async () => {
   const ask = { group: 'apps', resource: 'deployments', name: 'both' };
   const spec = { ...byLabel, minReadySeconds: -1 };
   await store(ask, { spec, status: { replicas: -1 } }, 'both');

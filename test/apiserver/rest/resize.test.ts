@@ -1,4 +1,5 @@
-// pods/resize changes cpu and memory in place, and refuses everything else in kube-apiserver's words.
+// Tests pods/resize, which changes CPU and memory in place and rejects other changes with the
+// messages of kube-apiserver.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { checkPodResize } from '../../../apiserver/kinds/core/pod/resize.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -29,10 +30,10 @@ const resize = (spec: JsonObject, name = 'p', more: object = {}): Ask => ({
 });
 
 const containersOf = ({ object }: Answer): JsonObject[] =>
-  (object['spec'] as JsonObject)['containers'] as JsonObject[]; // as: a pod's
+  (object['spec'] as JsonObject)['containers'] as JsonObject[]; // Safe because the object is a Pod.
 
 describe('a resize', () => {
-  it('changes requests and limits, and neither image nor labels', async () => {
+  it('changes requests and limits, but not the image or labels', async () => {
     const resources = { requests: { ...half, cpu: '750m' }, limits: double };
     const spec = { containers: [{ ...web, image: 'other:1', resources }] };
     const done = await desk.ask('patch', resize(spec, 'p', { metadata: { labels: { a: 'b' } } }));
@@ -48,17 +49,17 @@ describe('a resize', () => {
       'spec: Invalid value: "Burstable": Pod QOS Class may not change as a result of resizing',
     ],
     [
-      'a limit less',
+      'a removed limit',
       { containers: [{ ...web, resources: { requests: half, limits: { cpu: '1' } } }] },
       'spec.containers[0].resources.limits: Forbidden: resource limits cannot be removed',
     ],
     [
-      'a request less',
+      'a removed request',
       { containers: [{ ...web, resources: { requests: { cpu: '1' } } }] },
       'spec.containers[0].resources.requests: Forbidden: resource requests cannot be removed',
     ],
     [
-      'a container more',
+      'an added container',
       { containers: [web, { ...web, name: 'new' }] },
       'spec.containers: Forbidden: containers may not be added or removed on resize',
     ],
@@ -84,12 +85,12 @@ describe('a resize', () => {
       },
       'spec: Forbidden: only cpu and memory resources are mutable',
     ],
-  ])('is refused with %s', async (_what, spec, message) => {
+  ])('is rejected with %s', async (_what, spec, message) => {
     const refused = await desk.refusal('patch', resize(spec));
     expect([refused.code, refused.message]).toEqual([422, expect.stringContaining(message)]);
   });
 
-  it('is refused for static pods, and where the node cannot do it', async () => {
+  it('is rejected for static Pods and on nodes without resize support', async () => {
     const annotations = { 'kubernetes.io/config.mirror': 'x' };
     await make('static', { containers: [web], nodeName: 'n' }, { annotations });
     const containers = [{ ...web, resources: { requests: half, limits: { ...double, cpu: '2' } } }];
@@ -105,7 +106,7 @@ describe('a resize', () => {
   });
 });
 
-describe('all that is wrong with a resize', () => {
+describe('resize validation', () => {
   const init = (name: string, more: object = {}): JsonObject => ({ ...web, name, ...more });
   const whole = { resources: { requests: half, limits: { cpu: '4', memory: '1Gi' } } };
   const huge = { 'hugepages-2Mi': '2Mi' };
@@ -113,7 +114,7 @@ describe('all that is wrong with a resize', () => {
 
   it.each<[string, JsonObject, JsonObject, string[]]>([
     [
-      'names each container that is in the place of another, and no more',
+      'reports only the name of each renamed or reordered container',
       { containers: [web, init('b')], initContainers: [init('i')] },
       { containers: [init('b'), init('web', { resources: fixed })], initContainers: [init('j')] },
       [
@@ -123,13 +124,13 @@ describe('all that is wrong with a resize', () => {
       ],
     ],
     [
-      'is one thing on Windows',
+      'reports a single error for a Windows Pod',
       { containers: [web], os: { name: 'windows' } },
       { containers: [init('b')] },
       ['[]: Forbidden: windows pods cannot be resized'],
     ],
     [
-      'is told of init containers, too',
+      'reports errors in init containers',
       { containers: [web], initContainers: [init('i'), sidecar] },
       {
         initContainers: [
@@ -143,7 +144,7 @@ describe('all that is wrong with a resize', () => {
       ],
     ],
     [
-      'is told of the Pod as a whole',
+      'reports errors in pod-level resources',
       { containers: [{ name: 'web', image: 'nginx:1' }], ...whole },
       { resources: { requests: { cpu: null, ...huge }, limits: { cpu: null, ...huge } } },
       [
@@ -153,7 +154,7 @@ describe('all that is wrong with a resize', () => {
       ],
     ],
     [
-      'is that a whole has no resources any more',
+      'rejects removing pod-level resources',
       { containers: [web], ...whole },
       { resources: null },
       ['spec.resources: Forbidden: pod-level resources cannot be removed'],
@@ -167,7 +168,7 @@ describe('all that is wrong with a resize', () => {
   });
 });
 
-it('keeps an init container from before that would have to start again', () => {
+it('rejects resizing a stored init container whose resize policy is RestartContainer', () => {
   const resizePolicy = [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }];
   const podWith = (resources: JsonObject): KubeObject => ({
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p' } },

@@ -1,4 +1,5 @@
-// Amounts that an earlier version wrote otherwise: it kept what is smaller than a thousandth, and made whole bytes of `0.6Gi`.
+// Tests quantities that an earlier version stored differently: it kept precision below one
+// thousandth and rounded `0.6Gi` to whole bytes.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk, type Ask } from '../../support/rest-fixture.js';
@@ -10,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-/** Of `0.6Gi`. */
+/** The stored form of `0.6Gi`. */
 const stored = '644245095';
 const merge = { contentType: 'application/merge-patch+json' };
 const label = { metadata: { labels: { changed: 'yes' } } };
@@ -54,7 +55,7 @@ it.each<[string, Ask, (amount: string) => JsonObject, JsonObject]>([
     (memory) => {
       const cpu = memory === stored ? '333300u' : '0.3333';
       const spec = podSpecWith({ cpu, memory });
-      // What differs else makes each field be looked at.
+      // Another difference in the spec forces a field-by-field comparison.
       return { ...spec, overhead: { cpu }, activeDeadlineSeconds: memory === stored ? 9 : 8 };
     },
     {},
@@ -66,19 +67,22 @@ it.each<[string, Ask, (amount: string) => JsonObject, JsonObject]>([
     { phase: 'Bound', capacity: { storage: '1Gi' } },
   ],
   ['a StatefulSet', { group: 'apps', resource: 'statefulsets' }, set, {}],
-])('%s can be changed, and applied as it was written', async (_what, ask, specWith, status) => {
-  const name = 'rounded';
-  await storeAsIs(desk, ask, { spec: specWith(stored), status }, name);
-  const patch = { ...ask, ...merge, name };
-  const changed = await desk.ask('patch', { ...patch, body: label });
-  expect(changed.object.metadata.labels).toEqual({ changed: 'yes' });
-  const less = { spec: specWith('0.5Gi') };
-  expect((await desk.refusal('patch', { ...patch, body: less })).code).toBe(422);
-  const { object } = await desk.ask('patch', { ...patch, body: { spec: specWith('0.6Gi') } });
-  expect(JSON.stringify(object['spec'])).toContain('"644245094400m"');
-});
+])(
+  '%s with a legacy quantity can be updated and patched with the original value',
+  async (_what, ask, specWith, status) => {
+    const name = 'rounded';
+    await storeAsIs(desk, ask, { spec: specWith(stored), status }, name);
+    const patch = { ...ask, ...merge, name };
+    const changed = await desk.ask('patch', { ...patch, body: label });
+    expect(changed.object.metadata.labels).toEqual({ changed: 'yes' });
+    const less = { spec: specWith('0.5Gi') };
+    expect((await desk.refusal('patch', { ...patch, body: less })).code).toBe(422);
+    const { object } = await desk.ask('patch', { ...patch, body: { spec: specWith('0.6Gi') } });
+    expect(JSON.stringify(object['spec'])).toContain('"644245094400m"');
+  },
+);
 
-it('a text that looks like an amount is a text', async () => {
+it('does not compare a string field as a quantity', async () => {
   const ask = { resource: 'configmaps', name: 'fixed' };
   const metadata = { name: ask.name };
   await desk.ask('create', { ...ask, body: { metadata, immutable: true, data: { a: '1000u' } } });

@@ -1,4 +1,4 @@
-// /scale of workloads.
+// Tests the scale subresource of workloads.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Desk, type Ask } from '../../support/rest-fixture.js';
 
@@ -30,7 +30,7 @@ describe('/scale', () => {
     });
   });
 
-  it('reads as a Scale with its selector as text', async () => {
+  it('returns a Scale with the selector as a string', async () => {
     const object = await desk.get(scale);
     expect(object).toMatchObject({
       kind: 'Scale',
@@ -41,7 +41,7 @@ describe('/scale', () => {
     });
   });
 
-  it('a patch that makes no Scale is to blame for that', async () => {
+  it('rejects a patch that produces an invalid Scale with 422', async () => {
     const body = { spec: { replicas: 'many' } };
     await expect(desk.ask('patch', { ...scale, body, contentType: merge })).rejects.toMatchObject({
       code: 422,
@@ -49,7 +49,7 @@ describe('/scale', () => {
     });
   });
 
-  it('writes the parent’s replicas, by PUT and by patch', async () => {
+  it('updates the replicas of the parent through PUT and PATCH', async () => {
     const current = await desk.get(scale);
     const put = await desk.ask('update', { ...scale, body: { ...current, spec: { replicas: 5 } } });
     expect(put.object['spec']).toEqual({ replicas: 5 });
@@ -69,7 +69,7 @@ describe('/scale', () => {
     );
   });
 
-  it('is applied by field managers, who own the replicas then or meet a conflict', async () => {
+  it('supports server-side apply, with ownership of and conflicts on spec.replicas', async () => {
     const apply = (manager: string, replicas: number, query = ''): Ask => ({
       ...scale,
       body: { apiVersion: 'autoscaling/v1', kind: 'Scale', spec: { replicas } },

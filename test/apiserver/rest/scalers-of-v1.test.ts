@@ -1,4 +1,5 @@
-// What v1 of a HorizontalPodAutoscaler has no field for comes as text. A controller that met nonsense there could read no autoscaler.
+// Tests the annotations in which autoscaling/v1 carries the fields that only v2 has. One
+// undecodable stored value would prevent a controller from listing any HPA.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { Desk } from '../../support/rest-fixture.js';
@@ -27,11 +28,11 @@ const byCpu = {
 };
 
 it.each<[string, string, Json]>([
-  ['an amount that is none', 'metrics', ofPods('1Ki5')],
-  ['a type that is no text', 'metrics', [{ type: 5 }]],
-  ['a behavior that is a text', 'behavior', 'fast'],
-  ['a condition, which the server alone knows', 'conditions', [{ type: 'A', status: 'True' }]],
-])('%s is left out', async (_what, part, value) => {
+  ['an invalid quantity', 'metrics', ofPods('1Ki5')],
+  ['a non-string metric type', 'metrics', [{ type: 5 }]],
+  ['a string as the behavior', 'behavior', 'fast'],
+  ['conditions, which belong to the status', 'conditions', [{ type: 'A', status: 'True' }]],
+])('drops an annotation with %s', async (_what, part, value) => {
   const name = `of-${part}-${JSON.stringify(value).length}`;
   const { object } = await desk.ask('create', { ...v1, body: carrying(name, part, value) });
   expect(object.metadata.annotations).toBeUndefined();
@@ -43,13 +44,13 @@ it.each<[string, string, Json]>([
   expect(whole.object['status']).toEqual({ desiredReplicas: 0, currentMetrics: null });
 });
 
-it('what breaks a rule is refused', async () => {
+it('validates the metrics in the annotation', async () => {
   const body = carrying('negative', 'metrics', ofPods('-1'));
   const { message } = await desk.refusal('create', { ...v1, body });
   expect(message).toContain('spec.metrics[0].pods.target.averageValue: Invalid value: "-1"');
 });
 
-it('a behavior is read as a real server writes it', async () => {
+it('reads the behavior annotation in the format that kube-apiserver writes', async () => {
   const behavior = { ScaleUp: { StabilizationWindowSeconds: 30, SelectPolicy: 'Min' } };
   const name = 'exported';
   await desk.ask('create', { ...v1, body: carrying(name, 'behavior', behavior) });
@@ -58,7 +59,7 @@ it('a behavior is read as a real server writes it', async () => {
   expect(object['spec']).toMatchObject({ behavior: { scaleUp } });
 });
 
-it('who writes the status does not change what is wanted', async () => {
+it('ignores spec annotations in a status update', async () => {
   const name = 'steady';
   await desk.ask('create', { ...v1, body: carrying(name, 'metrics', ofPods('5')) });
   const body = carrying(name, 'metrics', ofPods('6'));

@@ -1,4 +1,4 @@
-// What is refused before it is read, because nobody could store it.
+// Tests the early rejection, before parsing, of bodies that are too large to store.
 import { expect, it } from '@jest/globals';
 import { refuseUnstorableText } from '../../../apiserver/rest/size-limits.js';
 
@@ -8,7 +8,7 @@ const read = (body: string, mediaType: string) => () => {
   refuseUnstorableText(Buffer.from(body), mediaType);
 };
 
-it('a patch with a million numbers is refused, one that takes away as much is not', () => {
+it('rejects a patch with a million numbers, but accepts one that deletes 100,000 keys', () => {
   expect(read(`{"unknown":[${'1,'.repeat(1_000_000)}1]}`, patch)).toThrow('too large');
   const nulls = (length: number): string => {
     const members = Array.from({ length }, (_, at) => `"member-${at}" : null`);
@@ -19,7 +19,7 @@ it('a patch with a million numbers is refused, one that takes away as much is no
   expect(read(nulls(150_002), patch)).toThrow('too large');
 });
 
-it('a patch may say what a long table was, and what it is to be', () => {
+it('accepts a JSON Patch that tests and replaces a long string with many commas', () => {
   const [before, after] = ['1', '2'].map((cell) => `${cell},\\"a\\",`.repeat(110_000));
   const steps = `[{"op":"test","path":"/data/a","value":"${before}"},{"op":"replace","path":"/data/a","value":"${after}"}]`;
   expect(() => JSON.parse(steps) as unknown).not.toThrow();

@@ -1,4 +1,4 @@
-// What the status of an object may say, whoever writes it.
+// Tests the validation of status updates.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Desk } from '../../support/rest-fixture.js';
 
@@ -36,33 +36,33 @@ describe('a status', () => {
     return `${error.code} ${error.message}`;
   };
 
-  it('has whole conditions', async () => {
+  it('is rejected if a condition lacks required fields', async () => {
     const conditions = [{ type: 'A', status: 'True' }];
     expect(await refusal('poddisruptionbudgets', { conditions })).toBe(
       '422 PodDisruptionBudget.policy "a" is invalid: [status.conditions[0].lastTransitionTime: Required value, status.conditions[0].reason: Required value]',
     );
   });
 
-  it('has conditions with a type', async () => {
+  it('is rejected if a condition has no type', async () => {
     expect(await refusal('flowschemas', { conditions: [{ status: 'True' }] })).toBe(
       '422 FlowSchema.flowcontrol.apiserver.k8s.io "a" is invalid: status.conditions[0].type: Required value',
     );
   });
 
-  it('knows the states of an expansion', async () => {
+  it('of a PVC is rejected with an unknown resize state', async () => {
     const allocatedResourceStatuses = { storage: 'Growing' };
     expect(await refusal('persistentvolumeclaims', { allocatedResourceStatuses })).toContain(
       'status.allocatedResourceStatuses: Unsupported value: "storage": supported values: "ControllerResizeInProgress"',
     );
   });
 
-  it('knows what an expansion takes', async () => {
+  it('of a PVC is rejected with an unknown allocated resource', async () => {
     expect(await refusal('persistentvolumeclaims', { allocatedResources: { cpu: '1' } })).toContain(
       'status.allocatedResources: Unsupported value: "cpu": supported values: "storage"',
     );
   });
 
-  it('that comes with a whole object takes nothing but itself from others', async () => {
+  it('applied with a full object takes ownership of status fields only', async () => {
     const container = { name: 'c', image: 'i:1' };
     await desk.create({
       resource: 'pods',

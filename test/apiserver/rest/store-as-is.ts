@@ -1,8 +1,8 @@
-// Objects that lie in the store as no request would write them today.
+// Creates stored objects that the API would no longer accept.
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Ask, Desk } from '../../support/rest-fixture.js';
 
-/** As if it had been written before there was a rule against it. */
+/** Writes an object directly to the store, without defaulting or validation. */
 export async function storeAsIs(
   desk: Desk,
   ask: Ask,
@@ -13,7 +13,8 @@ export async function storeAsIs(
   const namespace = resource.scope === 'Namespaced' ? 'default' : undefined;
   const uid = desk.deps.newUid();
   const creationTimestamp = '2020-01-01T00:00:00Z';
-  const given = body['metadata'] as JsonObject | undefined; // as: the tests' own
+  // Safe because the calling test defines the body.
+  const given = body['metadata'] as JsonObject | undefined;
   const metadata = { name, ...(namespace && { namespace }), uid, creationTimestamp, ...given };
   const apiVersion = ask.group === undefined ? 'v1' : `${ask.group}/${ask.version ?? 'v1'}`;
   const object = { apiVersion, kind: resource.kind, ...body, metadata };

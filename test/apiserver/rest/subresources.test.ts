@@ -59,7 +59,7 @@ describe('/status', () => {
       { attacher: 'a', nodeName: 'n', source: { persistentVolumeName: 'v' } },
       '',
     ],
-  ])('may bring metadata %s: %s', async (_how, kind, spec, taken) => {
+  ])('accepts metadata %s: %s', async (_how, kind, spec, taken) => {
     const [resource = '', ...group] = kind.split('.');
     const ask = { resource, group: group.join('.') };
     await desk.create({ ...ask, body: { metadata: { name: 'a' }, spec } });
@@ -77,7 +77,7 @@ describe('/status', () => {
     expect(found.join(' ')).toBe(taken);
   });
 
-  it('of a kind without one is not found', async () => {
+  it('returns 404 for a kind without a status subresource', async () => {
     const error = await desk.refusal('get', {
       resource: 'configmaps',
       name: 'a',
@@ -91,7 +91,7 @@ describe('/status', () => {
 });
 
 describe('a pod', () => {
-  it('is bound once', async () => {
+  it('can be bound only once', async () => {
     await pod('p');
     const body = { metadata: { name: 'p' }, target: { kind: 'Node', name: 'n1' } };
     const binding = { ...pods, name: 'p', subresource: 'binding', body };
@@ -104,7 +104,7 @@ describe('a pod', () => {
     expect(again.message).toContain('pod p is already assigned to node "n1"');
   });
 
-  it('is not bound while a gate holds it back', async () => {
+  it('cannot be bound while it has scheduling gates', async () => {
     await pod('held', { schedulingGates: [{ name: 'example.com/quota' }] });
     const body = { metadata: { name: 'held' }, target: { name: 'n1' } };
     const refused = await desk.refusal('create', {
@@ -119,7 +119,7 @@ describe('a pod', () => {
     ]);
   });
 
-  it('is not bound by a binding of another name', async () => {
+  it('cannot be bound by a Binding with a different name', async () => {
     await pod('p');
     for (const metadata of [{}, { name: 'q' }]) {
       const body = { metadata, target: { name: 'n1' } };
@@ -136,7 +136,7 @@ describe('a pod', () => {
     }
   });
 
-  it('is not bound when it is not the one the scheduler saw', async () => {
+  it('cannot be bound if the UID or resourceVersion of the Binding differs', async () => {
     await pod('p');
     const binding = { ...pods, name: 'p', subresource: 'binding' };
     for (const seen of [{ uid: 'x' }, { resourceVersion: '1' }]) {
@@ -150,7 +150,7 @@ describe('a pod', () => {
     expect((await desk.get({ ...pods, name: 'p' }))['spec']).not.toHaveProperty('nodeName');
   });
 
-  it('that nobody runs goes at once; a scheduled one waits for its kubelet', async () => {
+  it('is deleted immediately if unscheduled, and gracefully otherwise', async () => {
     await pod('free');
     await desk.ask('delete', { ...pods, name: 'free' });
     await pod('bound', { nodeName: 'n1' });
@@ -176,23 +176,26 @@ describe('a pod', () => {
   it.each<[string, object, string]>([
     ['its spec', { terminationGracePeriodSeconds: 9e18 }, ''],
     ['the query', {}, 'gracePeriodSeconds=300000000000'],
-  ])('gets a deadline that can be read, whatever grace %s names', async (_where, spec, query) => {
-    await pod('bound', { nodeName: 'n1', ...spec });
-    const { object } = await desk.ask('delete', { ...pods, name: 'bound', query });
-    expect(object.metadata.deletionTimestamp).toBe('2318-04-12T23:47:16Z');
-    const again = { ...pods, name: 'bound', query: 'gracePeriodSeconds=5' };
-    const { metadata } = (await desk.ask('delete', again)).object;
-    expect(metadata.deletionTimestamp).toBe('2026-01-01T00:00:05Z');
-  });
+  ])(
+    'gets a representable deletionTimestamp for a huge grace period in %s',
+    async (_where, spec, query) => {
+      await pod('bound', { nodeName: 'n1', ...spec });
+      const { object } = await desk.ask('delete', { ...pods, name: 'bound', query });
+      expect(object.metadata.deletionTimestamp).toBe('2318-04-12T23:47:16Z');
+      const again = { ...pods, name: 'bound', query: 'gracePeriodSeconds=5' };
+      const { metadata } = (await desk.ask('delete', again)).object;
+      expect(metadata.deletionTimestamp).toBe('2026-01-01T00:00:05Z');
+    },
+  );
 
-  it('may be deleted with the longest grace there is', async () => {
+  it('can be deleted with the maximum int64 grace period', async () => {
     await pod('bound', { nodeName: 'n1' });
     const body = '{"gracePeriodSeconds": 9223372036854775807}';
     const { object } = await desk.ask('delete', { ...pods, name: 'bound', body });
     expect(object.metadata.deletionGracePeriodSeconds).toBe(9_223_372_036);
   });
 
-  it('takes ephemeral containers, and keeps them', async () => {
+  it('accepts ephemeral containers, which cannot be changed or removed', async () => {
     await pod('p');
     const at = { ...pods, name: 'p', subresource: 'ephemeralcontainers', contentType: merge };
     const one = { name: 'debug', image: 'busybox' };
@@ -209,7 +212,7 @@ describe('a pod', () => {
     );
   });
 
-  it('that a kubelet runs by itself takes none', async () => {
+  it('that is a mirror Pod rejects ephemeral containers', async () => {
     const metadata = { name: 'static', annotations: { 'kubernetes.io/config.mirror': 'x' } };
     const spec = { nodeName: 'n1', containers: [{ name: 'c', image: 'i' }] };
     await desk.ask('create', { ...pods, body: { apiVersion: 'v1', kind: 'Pod', metadata, spec } });
@@ -223,7 +226,7 @@ describe('a pod', () => {
     ]);
   });
 
-  it('has no logs and takes no commands without a kubelet', async () => {
+  it('without a node has no logs and rejects exec', async () => {
     await pod('p');
     const error = await desk.refusal('create', { ...pods, name: 'p', subresource: 'exec' });
     expect([error.code, error.message]).toEqual([400, 'pod p does not have a host assigned']);
@@ -243,13 +246,13 @@ describe('a pod', () => {
     ['stream=Stdout', 422, 'stream: Forbidden: may not be specified'],
     ['tailLines=x', 400, 'strconv.ParseInt: parsing "x": invalid syntax'],
     ['sinceTime=x', 400, 'cannot parse "x" as "2006"'],
-  ])('is looked for once the query of its log is right: %s', async (query, code, message) => {
+  ])('is looked up only after its log options are validated: %s', async (query, code, message) => {
     const error = await desk.refusal('get', { ...pods, name: 'q', subresource: 'log', query });
     expect(error.code).toBe(code);
     expect(error.message).toContain(message);
   });
 
-  it('is spoken to by a container that it has', async () => {
+  it('requires a valid container name for logs', async () => {
     const container = (name: string) => ({ name, image: 'i' });
     const spec = { containers: ['a', 'b'].map(container), initContainers: [container('first')] };
     const metadata = { name: 'two' };
@@ -270,7 +273,7 @@ describe('a pod', () => {
     ['q:80', 'pods "q" not found'],
     ['ftp:p:80', 'invalid pod request "ftp:p:80"'],
     ['a:b:c:d', 'invalid pod request "a:b:c:d"'],
-  ])('is found behind a proxy as %s', async (name, message) => {
+  ])('is resolved from the proxy name %s', async (name, message) => {
     await pod('p');
     const error = await desk.refusal('get', { ...pods, name, subresource: 'proxy' });
     expect(error.message).toBe(message);
@@ -278,7 +281,7 @@ describe('a pod', () => {
 });
 
 describe('reviews', () => {
-  it('say who asks, and whether they may', async () => {
+  it('return the user identity and access decisions', async () => {
     const self = await desk.create({
       resource: 'selfsubjectreviews',
       group: 'authentication.k8s.io',
@@ -307,7 +310,7 @@ describe('reviews', () => {
     expect(empty.code).toBe(422);
   });
 
-  it('about access have no metadata of their own', async () => {
+  it('of access must have empty metadata', async () => {
     const spec = { user: 'jane', resourceAttributes: { verb: 'list', resource: 'pods' } };
     const asked = { resource: 'subjectaccessreviews', group: 'authorization.k8s.io' };
     const named = { metadata: { name: 'x' }, spec };
@@ -321,7 +324,7 @@ describe('reviews', () => {
     expect((await desk.refusal('create', { ...local, body: path })).message).toContain(
       'Invalid value: {"Path":"/a","Verb":""}: disallowed on this kind of request',
     );
-    // What only the server may say does not count.
+    // System-managed metadata is ignored.
     const sent = { metadata: { namespace: 'default', uid: 'x' }, spec };
     expect(await desk.create({ ...asked, body: sent })).toMatchObject({ metadata: {} });
     const labels = { metadata: { creationTimestamp: null, labels: {} }, spec };
@@ -338,7 +341,7 @@ describe('reviews', () => {
 });
 
 describe('namespaces/finalize', () => {
-  it('is the way to change spec.finalizers, and the last one frees the namespace', async () => {
+  it('updates spec.finalizers and deletes a terminating namespace when the last is removed', async () => {
     const namespaces = { resource: 'namespaces', name: 'work' };
     const made = await desk.create({
       ...namespaces,

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
-/** Turns of the event loop until it is answered. */
+/** Counts event-loop iterations until the promise settles. */
 export async function turnsUntil(asked: Promise<unknown>): Promise<number> {
   const progress = { isAnswered: false, turns: 0 };
   const answer = asked.finally(() => (progress.isAnswered = true));

@@ -19,7 +19,7 @@ describe('a kind served at two versions', () => {
     },
   };
 
-  it('is one object, read and watched at either', async () => {
+  it('is a single object that can be read and watched at either version', async () => {
     const v2 = await desk.watch({ ...scalers, version: 'v2' });
     await desk.create({ ...scalers, body });
     const read = await desk.get({ ...scalers, version: 'v2', name: 'x' });
@@ -42,7 +42,7 @@ describe('a kind served at two versions', () => {
     );
   });
 
-  it('selects by the fields of the version asked', async () => {
+  it('uses the field selectors of the requested version', async () => {
     const event = (name: string, reason: string): object => ({
       metadata: { name },
       reason,
@@ -61,7 +61,7 @@ describe('a kind served at two versions', () => {
 });
 
 describe('field selectors', () => {
-  it('follow a pod from one node’s watch to none', async () => {
+  it('move a Pod from the unscheduled watch to the watch of its node when it is bound', async () => {
     const pods = { resource: 'pods' };
     const spec = { containers: [{ name: 'c', image: 'i' }] };
     const onNode = await desk.watch({ ...pods, query: 'fieldSelector=spec.nodeName%3Dn1' });
@@ -81,8 +81,8 @@ describe('field selectors', () => {
   });
 });
 
-describe('a certificate request', () => {
-  it('carries the identity of who made it, whatever it says', async () => {
+describe('a CSR', () => {
+  it('records the identity of its creator regardless of the submitted spec', async () => {
     const requests = { resource: 'certificatesigningrequests', group: 'certificates.k8s.io' };
     const spec = {
       request: certificateRequest('somebody-else', 'others').request,

@@ -1,4 +1,4 @@
-// Large writes give way: the event loop turns between their steps.
+// Checks that requests on large objects yield to the event loop between their steps.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { Desk, type Ask } from '../../support/rest-fixture.js';
@@ -16,7 +16,7 @@ const data = (count: number, value: string): Record<string, string> =>
     Array.from({ length: count }, (_, index) => [`key-${index}`, value.repeat(50)]),
   );
 
-/** Turns of the event loop until the request is answered. */
+/** Counts event-loop iterations until the request completes. */
 const turnsOf = (verb: Verb, ask: Ask): Promise<number> => turnsUntil(desk.ask(verb, ask));
 
 async function turnsOfWrites(count: number): Promise<Record<string, number>> {
@@ -42,7 +42,7 @@ async function turnsOfWrites(count: number): Promise<Record<string, number>> {
 }
 
 describe('a write', () => {
-  it('of a large object takes a turn of the event loop for each of its steps', async () => {
+  it('of a large object yields between its steps', async () => {
     const small = await turnsOfWrites(2);
     await desk.ask('delete', { ...maps, name: 'a' });
     const large = await turnsOfWrites(2_000);
@@ -50,7 +50,7 @@ describe('a write', () => {
       expect([write, (large[write] ?? 0) - turns >= 5]).toEqual([write, true]);
   });
 
-  it('takes them for what a merge patch says, too, and for what a short patch makes by copies', async () => {
+  it('yields for a large merge patch and for a short JSON Patch with many copies', async () => {
     await desk.ask('create', { ...maps, body: { metadata: { name: 'a' } } });
     const turns = (type: string, body: unknown): Promise<number> =>
       turnsOf('patch', { ...maps, name: 'a', body, contentType: `application/${type}` });
@@ -70,7 +70,7 @@ describe('a write', () => {
     expect(await turns('json-patch+json', copies)).toBeGreaterThan(12);
   });
 
-  it('of what cannot be stored is refused before anybody looks at its members, if they are many', async () => {
+  it('with too many fields to store is rejected before it is parsed', async () => {
     const body = (members: Record<string, string>): Ask => ({
       ...maps,
       name: 'a',
@@ -98,7 +98,7 @@ describe('a write', () => {
 });
 
 describe('a list with a selector', () => {
-  it('looks at large objects in many turns', async () => {
+  it('yields while it matches large objects', async () => {
     for (const name of ['a', 'b', 'c', 'd']) {
       const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { x: '' } };
       body.data.x = 'x'.repeat(1_000_000);
@@ -110,8 +110,8 @@ describe('a list with a selector', () => {
   });
 });
 
-describe('those who ask for the scale of a large object', () => {
-  it('have turns of their own', async () => {
+describe('reads of the scale of a large object', () => {
+  it('each yield to the event loop', async () => {
     const deployments = { resource: 'deployments', group: 'apps' };
     const labels = { app: 'web' };
     const containers = [{ name: 'c', image: 'i', args: ['x'.repeat(500_000)] }];
@@ -125,7 +125,7 @@ describe('those who ask for the scale of a large object', () => {
 });
 
 describe('an eviction', () => {
-  it('looks at many budgets in many turns', async () => {
+  it('yields while it checks many PodDisruptionBudgets', async () => {
     const evict = async (name: string): Promise<number> => {
       const pod = { resource: 'pods', name };
       const spec = { containers: [{ name: 'main', image: 'main' }] };

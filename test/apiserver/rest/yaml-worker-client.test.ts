@@ -1,4 +1,5 @@
-// Long YAML is read by another thread, with the same result and the same words.
+// Checks that large YAML bodies are parsed in a worker thread with the same results and errors as
+// on the main thread.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { clearImmediate, setImmediate } from 'node:timers';
 import { readLongYaml } from '../../../apiserver/rest/yaml-worker-client.js';
@@ -35,33 +36,34 @@ describe('readLongYaml', () => {
     clearImmediate(next);
   });
 
-  it('finds the same, while others are served', async () => {
+  it('returns the same result without blocking the event loop', async () => {
     const text = `${long}  n: 12345678901234567890\n  t: "\\x41\\u0000\\n"\n  l: |\n${'    x\n\n'.repeat(100)}`;
     expect(await read(text)).toEqual(readHere(text));
     expect(turns).toBeGreaterThan(2);
   });
 
-  it('refuses in the same words', async () => {
+  it('rejects with the same error', async () => {
     const text = `${long}  x: *nobody\n`;
     const refusal = await read(text)?.catch((error: unknown) => error);
-    expect(() => readHere(text)).toThrow((refusal as Error).message); // as: or the test fails
+    // Safe because the test fails if the value is not an Error.
+    expect(() => readHere(text)).toThrow((refusal as Error).message);
     expect(refusal).toMatchObject({ code: 400, reason: 'BadRequest' });
   });
 
-  it('refuses what is too much as JSON', async () => {
+  it('rejects YAML that is too large when converted to JSON', async () => {
     const keys = Array.from({ length: 200_000 }, (_, i) => i.toString(36));
     const refusal = await read(`${head}data: {${keys.join()}}`)?.catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 413, reason: 'RequestEntityTooLarge' });
   });
 
-  it('leaves short texts to who asks, and reads JSON without a thread', async () => {
+  it('leaves short bodies to the caller and parses JSON without a worker', async () => {
     expect(read(head)).toBeUndefined();
     const object = { data: { a: 'x'.repeat(100_000) } };
     expect(await read(JSON.stringify(object))).toEqual({ value: object, duplicates: [] });
     expect(turns).toBe(0);
   });
 
-  it('reads one after the other, and forgets at once whoever leaves', async () => {
+  it('parses one body at a time and drops an aborted request immediately', async () => {
     const leaving = new AbortController();
     const ends: string[] = [];
     const told = async (name: string, reading: Promise<unknown> | undefined): Promise<unknown> => {
@@ -81,7 +83,7 @@ describe('readLongYaml', () => {
     expect(first).toEqual(third);
   });
 
-  it('lets users take turns: who sends many waits behind his own', async () => {
+  it('serves users round-robin', async () => {
     const ends: string[] = [];
     const reading = async (whom: string): Promise<void> => {
       await read(long, signal, whom);

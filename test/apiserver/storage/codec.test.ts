@@ -26,7 +26,7 @@ describe('the codec', () => {
     );
   });
 
-  it('writes owned fields that many objects share like any others', () => {
+  it('encodes shared fieldsV1 values like unshared ones', () => {
     const fieldsV1 = { 'f:data': { '.': {}, 'f:x': {} } };
     const owned = object();
     owned.metadata.annotations = { fieldsV1: '{}', other: '"fieldsV1":{}' };
@@ -36,7 +36,7 @@ describe('the codec', () => {
     expect(text(codec.encode(owned))).toBe(alone);
   });
 
-  it('serves the stored bytes with the resourceVersion slipped in', () => {
+  it('serves the stored bytes with the resourceVersion inserted', () => {
     const served = text(codec.finish(codec.encode(object()), 7));
     expect(served).toContain('"metadata":{"resourceVersion":"7","name":"n"');
     expect(JSON.parse(served)).toEqual({
@@ -50,7 +50,7 @@ describe('the codec', () => {
     expect(text(codec.restamp(served, 12345))).toBe(text(served).replace('"7"', '"12345"'));
   });
 
-  it('serves what somebody else wrote into the store, whatever its order', () => {
+  it('serves externally written JSON with any field order', () => {
     const foreign = Buffer.from(
       '{ "metadata": {"name":"n"}, "kind":"ConfigMap", "apiVersion":"v1", "data":{"x":"1"} }',
     );
@@ -59,7 +59,7 @@ describe('the codec', () => {
     );
   });
 
-  it('loses nothing of any object', () => {
+  it('round-trips arbitrary objects', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), fc.nat(), (data, revision) => {
         const whole = { ...object(), data: data as KubeObject['data'] };

@@ -1,4 +1,4 @@
-// What follows a kind follows it through every interruption of the store.
+// Checks that informers keep working across store outages.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { setImmediate as turn } from 'node:timers/promises';
 import { startControllers } from '../../../apiserver/controllers/registry.js';
@@ -35,7 +35,7 @@ async function until(isDone: () => boolean): Promise<void> {
   expect(isDone()).toBe(true);
 }
 
-/** Cut off for so long that everything which tries again has tried several times. */
+/** Keeps the store unavailable until every retry loop has failed several times. */
 async function interrupt(): Promise<void> {
   interruption.begin();
   const before = interruption.refused;
@@ -61,7 +61,7 @@ describe('an informer', () => {
     return told;
   };
 
-  it('tells what there is, then every change', async () => {
+  it('reports existing objects and then every change', async () => {
     await make('a');
     const told = follow();
     await until(() => told.length === 1);
@@ -71,7 +71,7 @@ describe('an informer', () => {
     expect(told).toEqual(['new a', 'new b', 'gone a']);
   });
 
-  it('passes over a value that is no object, and so do all controllers', async () => {
+  it('skips a stored value that is not an object, as do all controllers', async () => {
     await startControllers({ rest: desk.deps, signal: desk.signal });
     const told = follow();
     for (const [index, value] of ['garbage', '[]', '', '"ownerReferences"'].entries()) {
@@ -85,7 +85,7 @@ describe('an informer', () => {
   });
 
   it.each(['before', 'after'])(
-    'goes on past an object that a controller cannot take, there %s it began',
+    'continues past an object that a controller cannot process, written %s startup',
     async (when) => {
       const start = (): Promise<void> => startControllers({ rest: desk.deps, signal: desk.signal });
       if (when === 'after') await start();
@@ -104,7 +104,7 @@ describe('an informer', () => {
     },
   );
 
-  it('tells after an interruption what has become different, and only that', async () => {
+  it('reports only the differences after an outage', async () => {
     for (const name of ['same', 'gone', 'again']) await make(name);
     const told = follow();
     await until(() => told.length === 3);
@@ -118,8 +118,8 @@ describe('an informer', () => {
   });
 });
 
-describe('a store that was away', () => {
-  it('finds new definitions established and served', async () => {
+describe('after a store outage', () => {
+  it('a new CRD is established and served', async () => {
     await interrupt();
     await desk.create({ ...definitions, body: definition() });
     await until(() => desk.deps.catalog.find('example.com', 'v1', 'widgets') !== undefined);

@@ -12,7 +12,7 @@ const nodes = {
 };
 
 describe('keys', () => {
-  it('read as resource, namespace, name; a real cluster’s layout departs from that', () => {
+  it('consist of resource, namespace and name, with different paths in the kubernetes layout', () => {
     const plain = new KeyLayout();
     expect(plain.key(services, 'default', 'web')).toBe('/registry/services/default/web');
     expect(plain.key(nodes, undefined, 'n1')).toBe('/registry/nodes/n1');
@@ -22,16 +22,21 @@ describe('keys', () => {
     expect(real.prefix(services)).toBe('/registry/services/specs/');
   });
 
-  it.each(['a/b', '..', '.', 'a%2fb'])('never leave their prefix by a name like %s', (name) => {
-    expect(() => new KeyLayout().key(services, 'default', name)).toThrow('Name parameter invalid');
-    expect(() => new KeyLayout().prefix(services, name)).toThrow('Namespace parameter invalid');
-  });
+  it.each(['a/b', '..', '.', 'a%2fb'])(
+    'reject the name %s, which could escape the prefix',
+    (name) => {
+      expect(() => new KeyLayout().key(services, 'default', name)).toThrow(
+        'Name parameter invalid',
+      );
+      expect(() => new KeyLayout().prefix(services, name)).toThrow('Namespace parameter invalid');
+    },
+  );
 });
 
 describe('continue tokens', () => {
   const prefix = '/registry/pods/';
 
-  it('come back as they went', () => {
+  it('round-trip', () => {
     const token = encodeContinue(prefix, '/registry/pods/default/web\0', 42);
     expect(JSON.parse(Buffer.from(token, 'base64url').toString())).toEqual({
       v: 'meta.k8s.io/v1',
@@ -44,14 +49,14 @@ describe('continue tokens', () => {
     });
   });
 
-  it.each(['../secrets/x', 'a//b', 'default/./x', ''])('do not start at %j', (start) => {
+  it.each(['../secrets/x', 'a//b', 'default/./x', ''])('reject the start key %j', (start) => {
     const token = Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv: 1, start }));
     expect(() => decodeContinue(prefix, token.toString('base64url'))).toThrow(
       'invalid continue token: continue key is not valid',
     );
   });
 
-  it('need a revision', () => {
+  it('require a revision', () => {
     const token = Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', start: 'a' }));
     expect(() => decodeContinue(prefix, token.toString('base64url'))).toThrow(
       'incorrect encoded start resourceVersion',

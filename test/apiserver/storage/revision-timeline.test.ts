@@ -17,8 +17,8 @@ beforeEach(() => {
   timeline.reached(8);
 });
 
-describe('a timeline', () => {
-  it('knows what the store was at when a second was over', () => {
+describe('the revision timeline', () => {
+  it('returns the revision at the end of a given second', () => {
     expect(timeline.revisionAt(100_000)).toBe(5);
     expect(timeline.revisionAt(109_999)).toBe(5);
     expect(timeline.revisionAt(110_000)).toBe(7);
@@ -26,19 +26,19 @@ describe('a timeline', () => {
     expect(timeline.revisionAt(999_000)).toBe(8);
   });
 
-  it('knows nothing of the time before it began', () => {
+  it('returns undefined for times before it started', () => {
     expect(timeline.revisionAt(99_000)).toBeUndefined();
     expect(timeline.timeOf(5)).toBeUndefined();
     expect(timeline.beginMs).toBe(100_000);
   });
 
-  it('knows when a revision came, to the second', () => {
+  it('returns the time of a revision, to the second', () => {
     expect(timeline.timeOf(6)).toBe(110_000);
     expect(timeline.timeOf(8)).toBe(170_000);
     expect(timeline.timeOf(9)).toBeUndefined();
   });
 
-  it('remembers who made the latest 10,000 changes', () => {
+  it('retains the authors of the latest 10,000 changes', () => {
     for (let revision = 1; revision <= 10_001; revision++) timeline.written(revision, 'alice');
     expect(timeline.authorOf(1)).toBeUndefined();
     expect(timeline.authorOf(10_001)).toEqual({ user: 'alice', atMs: 170_500 });

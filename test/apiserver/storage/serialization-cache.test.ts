@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { KeepingRoom } from '../../../apiserver/storage/serialization-cache.js';
 
-it('what can be made again stays as long as there is room, the oldest goes first', () => {
+it('evicts the oldest serialized bytes when the cache is full', () => {
   const room = new KeepingRoom(1000);
   const kept = [400, 400, 400].map((length) => room.keep(new Uint8Array(length)));
   expect(kept.map(({ bytes }) => bytes?.length)).toEqual([undefined, 400, 400]);

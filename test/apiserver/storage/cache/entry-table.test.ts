@@ -15,8 +15,8 @@ const entry = (path: string, revision = 1) =>
 const names = (from: number, to: number): string[] =>
   Array.from({ length: to - from }, (_, at) => `default/p-${1000 + from + at}`);
 
-describe('a table of entries', () => {
-  it('is the same whether it was loaded page by page or filled one by one', () => {
+describe('EntryTable', () => {
+  it('has the same contents after paged loading as after individual inserts', () => {
     const [loaded, filled] = [new EntryTable(), new EntryTable()];
     loaded.load(names(0, 300).map((path) => entry(path)));
     loaded.load(names(300, 500).map((path) => entry(path)));
@@ -31,9 +31,9 @@ describe('a table of entries', () => {
     expect(loaded.get('default/p-1001')?.revision).toBe(2);
   });
 
-  it('takes keys that the store orders otherwise, and two that read the same', () => {
+  it('accepts keys that the store orders differently, and keys that decode to the same string', () => {
     const table = new EntryTable();
-    // By bytes the second comes last, by UTF-16 first.
+    // The second key sorts last by UTF-8 bytes but first by UTF-16 code units.
     const paths = ['x/\uffee', 'x/\u{1f600}', 'x/\ufffd', 'x/\ufffd'];
     table.load(paths.map((path) => entry(path)));
     expect(table.values().map(({ path }) => path)).toEqual([...new Set(paths)].sort());

@@ -8,22 +8,22 @@ const form = { kind: 'ConfigMap', apiVersion: 'v1' };
 const codec = new Codec({ ...form, storedKind: form.kind, storedApiVersion: form.apiVersion });
 const reader = { codec, prefixLength: 0, isNamespaced: false, selectableFields: {} };
 
-/** An object of `bytes` bytes that was there and is gone. */
+/** Returns the deletion of an object that was `bytes` bytes long. */
 function deletion(revision: number, bytes: number): Change {
   const path = `c${revision}`;
   const before = new StoredEntry(reader, path, revision - 1, new Uint8Array(bytes));
   return new Change(codec, { revision, path }, before, undefined);
 }
 
-describe('the history of a kind', () => {
-  it('counts what a delete still holds', () => {
+describe('the watch event history', () => {
+  it('counts the size of the previous object in a deletion', () => {
     const history = new History(0, 1_000, 1_000_000);
     for (let revision = 1; revision <= 20; revision++) history.push(deletion(revision, 100_000));
     expect(history.startRevision).toBeGreaterThan(10);
     expect(history.end - history.first).toBeLessThanOrEqual(10);
   });
 
-  it('lets go of the changes it drops', async () => {
+  it('releases evicted changes for garbage collection', async () => {
     const history = new History(0, 2, 1_000_000);
     const dropped = new WeakRef(deletion(1, 10));
     history.push(dropped.deref()!);

@@ -9,8 +9,8 @@ const scan = (metadata: object): Record<string, string> | undefined =>
     head.length,
   );
 
-describe('labels from bytes', () => {
-  it('are metadata’s own, wherever they stand', () => {
+describe('labels scanned from serialized bytes', () => {
+  it('come only from metadata.labels, at any position', () => {
     const labels = { app: 'w"e\\b', 'a.b/c': '' };
     expect(scan({ name: 'x', generation: 1, labels })).toEqual(labels);
     expect(
@@ -32,7 +32,7 @@ describe('labels from bytes', () => {
     );
   });
 
-  it('are left to the parser when the bytes are not compact', () => {
+  it('are left to the parser if the JSON is not compact or is truncated', () => {
     expect(scanLabels(Buffer.from('{"metadata":{ "labels":{}}}'), head.length)).toBe(undefined);
     expect(scanLabels(Buffer.from('{"metadata":{"labels"'), head.length)).toBe(undefined);
   });

@@ -28,7 +28,7 @@ const services: CachedResource = {
 };
 const everything: ListQuery = { version: { type: 'fresh' }, limit: 0, continueToken: '' };
 
-/** The store with a watch that can be cut, as a lost connection to a remote one is. */
+/** Wraps a store so that its watch can be interrupted, like a lost connection to a remote store. */
 class CuttableStore {
   cut = new AbortController();
   readonly store: KeyValueStore;
@@ -121,14 +121,14 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       expect(other).toEqual([]);
     });
 
-    it('shows what was written before a read, whenever it was loaded', async () => {
+    it('reflects all writes that precede a read, whenever it was loaded', async () => {
       await put('a');
       expect(await names()).toEqual(['a']);
       await put('b');
       expect(await names()).toEqual(['a', 'b']);
     });
 
-    it('ends its watches and starts over when its feed breaks', async () => {
+    it('ends its watches and reloads when the store watch fails', async () => {
       await put('a');
       const seen: WatchFrameEvent[] = [];
       let ended = 0;
@@ -164,7 +164,7 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       await replaced.close();
     });
 
-    it('replays from the store what its own history has dropped', async () => {
+    it('replays events from the store that its own history has evicted', async () => {
       const small = new WatchCaches(
         line.store,
         caches.layout,

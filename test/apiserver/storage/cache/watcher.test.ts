@@ -1,4 +1,4 @@
-// Watchers of clients that take their time: whatever moves on under them, each change comes once and in order.
+// Checks that watchers with slow clients receive every change once and in order.
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { WatchStart } from '../../../../apiserver/storage/cache/read-version.js';
@@ -34,7 +34,7 @@ const configMaps: CachedResource = {
 };
 const fromState: WatchStart = { type: 'state', version: { type: 'fresh' }, endBookmark: false };
 
-/** Has enough after each `taken` sends, until it is read. */
+/** Signals backpressure after every `batchSize` sends, until `read` is called. */
 class SlowClient implements WatchSink {
   readonly lines: string[] = [];
   isEnded = false;
@@ -87,7 +87,7 @@ describe('a watch', () => {
     await store.close();
   });
 
-  /** All in one revision. */
+  /** Writes all objects in one revision. */
   const put = async (
     names: readonly string[],
     on: string,
@@ -113,7 +113,7 @@ describe('a watch', () => {
     return begin(sink);
   };
 
-  it.each([1, 2, 3])('of a client that takes %i events at a time misses none', async (taken) => {
+  it.each([1, 2, 3])('misses no event if its client accepts %i sends at a time', async (taken) => {
     await put(['a', 'b', 'c'], 'yes');
     const clients = new Map<string, { slow: SlowClient; quick: SlowClient }>();
     const join = async (name: string, start: WatchStart, on?: string): Promise<void> => {
@@ -142,7 +142,7 @@ describe('a watch', () => {
     }
   });
 
-  it('of a client that does not read keeps nothing of what happens', async () => {
+  it('retains no objects for a client that does not read', async () => {
     const silent = new SlowClient(1);
     await put(['a'], 'yes');
     await open(silent, fromState);
@@ -157,7 +157,7 @@ describe('a watch', () => {
     expect([silent.lines.length, silent.isEnded]).toEqual([1, false]);
   });
 
-  it('gives way to others while it looks for what is selected', async () => {
+  it('yields to the event loop while it filters the initial state', async () => {
     for (let from = 0; from < 3_000; from += 100)
       await put(
         Array.from({ length: 100 }, (_, index) => `map-${from + index}`),
@@ -172,7 +172,7 @@ describe('a watch', () => {
     expect(client.lines.at(-1)).toBe(`ADDED last ${revision}`);
   });
 
-  it('is one of thousands, which hear of a change in several turns', async () => {
+  it('among thousands is notified over several event-loop iterations', async () => {
     const clients = Array.from({ length: 2_000 }, () => new SlowClient(Infinity));
     await Promise.all(clients.map((client) => open(client, { type: 'now' })));
     const told = (): number => clients.reduce((sum, { lines }) => sum + lines.length, 0);
@@ -191,7 +191,7 @@ describe('a watch', () => {
     for (const { lines } of clients) expect(lines).toEqual(expected);
   });
 
-  it('asks its selector in a turn with few others about an object with thousands of labels', async () => {
+  it('limits selector evaluations per event-loop iteration for an object with many labels', async () => {
     const clients = Array.from({ length: 200 }, () => new SlowClient(Infinity));
     await Promise.all(clients.map((client) => open(client, { type: 'now' }, 'yes')));
     const many = Array.from({ length: 3_000 }, (_, index) => [`label-${index}`, ''] as const);
