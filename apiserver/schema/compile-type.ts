@@ -1,5 +1,5 @@
-// typeOf: the Type (apiserver/apimachinery/compiled-type.ts) of a definition, compiled from its schema when first asked for. Decoding follows Go's
-// API types, ownership kube-openapi's schemaconv.
+// Compiles a schema definition to a Type on first use. Decoding follows Go's API types, and field
+// ownership follows kube-openapi's schemaconv.
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import {
   anything,
@@ -23,7 +23,7 @@ export const objectMetaName: SchemaName = 'io.k8s.apimachinery.pkg.apis.meta.v1.
 export const typeOf = (name: SchemaName, types: TypeRegistry): Type =>
   types.derived(compileDefinition, name);
 
-/** What every object has, custom resources and those embedded in them, too. */
+/** The type of ObjectMeta, which custom and embedded resources share with built-in ones. */
 export const objectMeta = (): Type => typeOf(objectMetaName, kubernetesTypes);
 
 const leaf = (kind: LeafKind, goType: string, scalar: ScalarType): Type => ({
@@ -44,7 +44,7 @@ const intOrString = leaf('int-or-string', 'intstr.IntOrString', 'untyped');
 
 const apiextensions = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1';
 
-/** A schema, or something simpler in its place. */
+/** A union of a JSON schema and an array or boolean. */
 const schemaOr = (goType: string): Type => ({
   ...anything,
   goType,
@@ -53,7 +53,7 @@ const schemaOr = (goType: string): Type => ({
   },
 });
 
-/** Definitions whose Go types decode themselves. */
+/** The definitions whose Go types implement UnmarshalJSON. */
 const ownForms: Readonly<Record<SchemaName, Type>> = {
   'io.k8s.apimachinery.pkg.api.resource.Quantity': quantity,
   'io.k8s.apimachinery.pkg.apis.meta.v1.Time': leaf('time', 'v1.Time', 'untyped'),
@@ -65,13 +65,15 @@ const ownForms: Readonly<Record<SchemaName, Type>> = {
   'io.k8s.apimachinery.pkg.apis.meta.v1.FieldsV1': { ...opaque, goType: 'v1.FieldsV1' },
 };
 
-/** Where a node stands. */
+/** The context in which a schema node is compiled. */
 interface Place {
   readonly types: TypeRegistry;
   readonly isBuiltIn: boolean;
-  /** `v1.PodSpec.restartPolicy`: what messages call a struct, and by which Go's names of strings are found. */
+  /**
+   * The Go path, such as `v1.PodSpec.restartPolicy`, used in errors and to look up string types.
+   */
   readonly where: string;
-  /** A node around it allows members nobody declared; this does not reach through a $ref. */
+  /** Whether an enclosing node allows undeclared fields. This is not inherited through a $ref. */
   readonly isOpen: boolean;
 }
 
@@ -89,7 +91,8 @@ function compileDefinition(name: SchemaName, types: TypeRegistry): Type {
   const node = types.get(name);
   const place = placeOf(name, types);
   if (!place.isBuiltIn) return structOf(new CompiledMap(node, place, 'struct', 'root'), place);
-  // Types without members are real empty structs, but for apiextensions' own JSON types, which have no `type`.
+  // Types without properties are empty structs, except apiextensions' JSON types, which lack
+  // `type`.
   const isStruct =
     node.properties !== undefined || (node.type === 'object' && place.where !== 'v1.Patch');
   return isStruct ? structOf(new CompiledMap(node, place, 'struct'), place) : anything;
@@ -131,7 +134,7 @@ function compileNode(node: SchemaNode, place: Place): Type {
   }
 }
 
-/** A field may say of the struct it refers to that it is atomic, or granular. */
+/** Resolves a $ref. The referring field may override x-kubernetes-map-type. */
 function referred(node: SchemaNode, name: SchemaName, types: TypeRegistry): Type {
   const mapType = node['x-kubernetes-map-type'];
   if (mapType === undefined) return typeOf(name, types);
@@ -165,7 +168,7 @@ function formOf(node: SchemaNode): Form {
 const keepsUnknown = (node: SchemaNode): boolean =>
   node['x-kubernetes-preserve-unknown-fields'] === true;
 
-/** Members are compiled on first use: most of a big type is never met, and types may hold themselves. */
+/** Fields are compiled lazily, because most of a large type is never used and types may recurse. */
 class CompiledMap implements MapType {
   readonly isStruct: boolean;
   readonly isAtomic: boolean;
@@ -211,7 +214,7 @@ class CompiledMap implements MapType {
   }
 
   get defaults(): ReadonlyMap<string, Default> {
-    // What a built-in kind's fields are when they are absent, its own tables say (apiserver/kinds/validation/defaults.ts).
+    // Built-in kinds are defaulted by their own tables (see kinds/validation/defaults.ts).
     return (this.#defaults ??= this.#place.isBuiltIn ? new Map() : defaultsOf(this.#node));
   }
 
@@ -224,7 +227,7 @@ class CompiledMap implements MapType {
     ));
   }
 
-  /** A definition may say what an embedded resource's metadata is by default, though its type is always the same. */
+  /** A CRD may declare defaults for an embedded resource's metadata, although its type is fixed. */
   #typeWithDefaults(name: string, node: SchemaNode): Type {
     const known = this.fields.get(name)?.type;
     const isHeader = this.#resource !== undefined && known === objectMeta();
@@ -265,7 +268,7 @@ class CompiledMap implements MapType {
     return fields;
   }
 
-  /** What every resource has, whatever its schema says of it. */
+  /** Adds apiVersion, kind and metadata, which every resource has regardless of its schema. */
   #addHeader(fields: Map<string, Field>): void {
     const header = { isRequired: false, isNullable: false, patchStrategy: '', patchMergeKey: '' };
     const zero = this.#resource === 'root' ? {} : undefined;

@@ -1,15 +1,14 @@
-// compileChecks: the checks of the built-in types as JavaScript. ajv makes them from the types' schemas (json-schema.ts)
-// while the program is built (scripts/build-validators.mjs), so that no request waits for it, and no server loads it.
-// What a schema asks of a value is a keyword of our own: a quick test in the compiled code, and where that does not pass
-// a call of the method of the keyword's name (built-in-validators.ts), which decides and keeps what is wrong.
+// Compiles validators for the built-in types with ajv at build time (scripts/build-validators.mjs),
+// so that servers never load ajv. Each custom keyword emits a fast inline test. If that fails, the
+// code calls the Walk method of the same name (built-in-validators.ts), which records any error.
 import { _, Ajv, Name, str, stringify, type Code, type CodeKeywordDefinition } from 'ajv';
 import { jsonSchemaOf, type Choices, type Need } from './json-schema.js';
 import { TypeRegistry, type Definitions, type SchemaName } from './type-registry.js';
 
-/** Whether a value passes for certain; what does not is looked at by the keyword's method. */
+/** Emits a test that is true only for valid values. Other values go to the keyword's method. */
 type QuickTest = (value: Name, wanted: unknown) => Code;
 
-/** Of a kind of value that is not here the method always decides. */
+/** Inline type tests. Kinds that are not listed are always checked by the method. */
 const isOfKind: Readonly<Record<string, (value: Name) => Code>> = {
   any: () => _`true`,
   raw: () => _`true`,
@@ -27,7 +26,8 @@ const quickTests: Readonly<Record<string, QuickTest>> = {
   is: (value, kind) => isOfKind[String(kind)]?.(value) ?? _`false`,
   struct: (value) => _`${value} === null`,
   choices: (value, wanted) => {
-    const { supported, orEmpty } = wanted as Choices; // as: json-schema.ts wrote it
+    // Safe because json-schema.ts generated the keyword's value.
+    const { supported, orEmpty } = wanted as Choices;
     return [...supported, ...(orEmpty ? [''] : [])]
       .map((choice) => _`${value} === ${choice}`)
       .reduce((one, other) => _`${one} || ${other}`);
@@ -40,10 +40,10 @@ const quickTests: Readonly<Record<string, QuickTest>> = {
 
 const instancePath = new Name('instancePath');
 
-/** `this`: the walk that runs the check. */
+/** In the generated code, `this` is the Walk. */
 const keywords: CodeKeywordDefinition[] = Object.entries(quickTests).map(([keyword, passes]) => ({
   keyword,
-  // Only ajv's order of keywords: repeated items are told after what is wrong with each of them.
+  // This only affects ajv's keyword order: duplicates are reported after errors in the items.
   ...(keyword === 'distinct' && { type: 'array' as const }),
   code: ({ gen, data, schema, it }) => {
     const method = new Name(keyword);
@@ -66,13 +66,13 @@ const needsKeyword: CodeKeywordDefinition = {
   },
 };
 
-/** Each type's check as the text of a function, by the name of its definition. */
+/** Returns the source code of each type's validator function, by definition name. */
 export function compileChecks(definitions: Definitions): Map<SchemaName, string> {
   const types = new TypeRegistry(() => definitions);
   const ajv = new Ajv({
     allErrors: true,
     code: { source: true },
-    // The schemas are made here from facts of our own.
+    // The schemas are generated from trusted data.
     strict: false,
     validateSchema: false,
     meta: false,
@@ -82,7 +82,7 @@ export function compileChecks(definitions: Definitions): Map<SchemaName, string>
   const checks = new Map<SchemaName, string>();
   for (const name of types.names()) {
     const { source } = ajv.compile(jsonSchemaOf(name, types));
-    if (source === undefined) throw new Error('ajv keeps no source');
+    if (source === undefined) throw new Error('ajv did not return source code');
     checks.set(name, source.validateCode);
   }
   return checks;

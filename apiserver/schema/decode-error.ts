@@ -1,19 +1,19 @@
-// decodeProblem: what Go's JSON decoder would say of an object that does not fit its type, with its precedence: a
-// failing UnmarshalJSON (quantities, times) ends decoding and is reported, else the first misfit in document order.
+// Reproduces the errors of Go's JSON decoder, with its precedence: a failing UnmarshalJSON
+// (quantities, times) aborts decoding, and otherwise the first type mismatch is reported.
 import type { WholeFloat } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { quantityError, quantityText } from '../apimachinery/quantity.js';
 import { timeError } from '../apimachinery/time.js';
 import type { LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
 
-/** Undefined when it fits. */
+/** Returns the error message, or undefined if the value fits the type. */
 export function decodeProblem(value: Json, type: Type): string | undefined {
   const walk = new DecodeWalk();
   walk.check(value, type);
   return walk.fatal ?? walk.saved;
 }
 
-/** As decodeProblem, of one member: the others are not Go's matter. */
+/** Like `findDecodeError`, but checks only one field of the object. */
 export function memberProblem(
   object: JsonObject,
   name: string,
@@ -53,7 +53,7 @@ const int64Min = -(2n ** 63n);
 const int64Max = 2n ** 63n - 1n;
 
 interface Misfit {
-  /** What was met, as `number 1.5`. */
+  /** The value as Go describes it, such as `number 1.5`. */
   readonly what: string;
   readonly goType: string;
 }
@@ -63,7 +63,7 @@ class DecodeWalk {
   saved: string | undefined;
   misfit: Misfit | undefined;
   readonly #path: string[] = [];
-  /** Go's name of the struct that is being read: `v1.PodSpec`. */
+  /** The Go name of the struct being decoded, such as `v1.PodSpec`. */
   #struct = '';
 
   check(value: Json | undefined, type: Type): void {
@@ -82,7 +82,7 @@ class DecodeWalk {
     }
   }
 
-  /** Read by a decoder of its own, whose places nobody is told. */
+  /** Decodes a union type. Go uses a nested decoder for it, so errors omit the inner path. */
   #inside(value: Json, type: Type, goType: string): void {
     if (isJsonObject(value)) {
       const inner = new DecodeWalk();
@@ -176,7 +176,7 @@ function isInteger(value: number | bigint, kind: IntegerKind): boolean {
   return Number.isSafeInteger(value);
 }
 
-/** What kind of JSON value Go says it met. */
+/** Returns Go's name for the JSON type of a value. */
 function describe(value: Json): string {
   if (typeof value === 'string') return 'string';
   if (typeof value === 'boolean') return 'bool';
@@ -184,7 +184,7 @@ function describe(value: Json): string {
   return Array.isArray(value) ? 'array' : 'object';
 }
 
-/** What the types with an UnmarshalJSON of their own say. */
+/** Returns the error of a type that implements UnmarshalJSON. */
 function unmarshalError(
   value: Json,
   kind: 'quantity' | 'int-or-string' | 'time' | 'micro-time' | 'raw',
@@ -214,8 +214,8 @@ for (const digit of Buffer.from('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstu
 const [newline, carriageReturn, padding] = [0x0a, 0x0d, 0x3d];
 
 /**
- * Node passes over what is no digit, and the result is shorter then. It takes two digits more than Go, and of a character beyond ASCII it
- * sees the last byte only: 'Ł' is an 'A' to it.
+ * A fast path. Node.js skips invalid characters, which shortens the result. It also accepts `-` and
+ * `_`, and reads only the low byte of a non-ASCII character ('Ł' as 'A'), so those are excluded.
  */
 const isPlainBase64 = (text: string): boolean =>
   text.length % 4 === 0 &&
@@ -225,8 +225,8 @@ const isPlainBase64 = (text: string): boolean =>
   !text.includes('_');
 
 /**
- * Offset Go's decoder complains about; undefined for good base64. Line breaks are allowed anywhere. No regular expression: over megabytes
- * it would run out of stack.
+ * Returns the offset that Go reports, or undefined for valid Base64. Line breaks are allowed
+ * anywhere. A regular expression would overflow the stack on megabytes of input.
  */
 function illegalBase64(text: string): number | undefined {
   if (isPlainBase64(text)) return undefined;

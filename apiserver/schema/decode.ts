@@ -1,5 +1,4 @@
-// From a request's bytes to JSON: media type, text encoding, syntax. Whether the value fits its kind is
-// read-object.ts' matter.
+// Parses a request body to JSON according to its media type. read-object.ts checks the types.
 import { badRequest, unsupportedMediaType, type ApiError } from '../apimachinery/api-error.js';
 import { JsonSyntaxError, parseJson, type WholeFloat } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
@@ -9,7 +8,7 @@ import { repeatedText } from './prune.js';
 
 export interface Decoded<T extends Json = Json> {
   readonly value: T;
-  /** Finished sentences about repeated keys, for warnings and strict errors. */
+  /** Messages about duplicate keys, for warnings and strict decoding errors. */
   readonly duplicates: string[];
   /** Only JSON has them: the conversion from YAML turns `45.0` into `45`. */
   readonly wholeFloats?: readonly WholeFloat[];
@@ -17,14 +16,15 @@ export interface Decoded<T extends Json = Json> {
 
 export const bodyMediaTypes: readonly string[] = ['application/json', 'application/yaml'];
 
-/** The real decoder stops collecting there, too. */
+/** kube-apiserver's decoder has the same limit. */
 const duplicatesMax = 100;
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /**
- * One object. `mediaType` is lower case without parameters; '' counts as JSON. `kind` is what the path expects,
- * for the error's words. Throws ApiError: 415 for other media types, 400 for what cannot be read.
+ * Decodes one object. `mediaType` is lowercase without parameters, and '' means JSON. `kind` is the
+ * expected kind, for error messages.
+ * @throws ApiError 415 for an unsupported media type, or 400 for an unparsable body.
  */
 export function decodeBody(bytes: Uint8Array, mediaType: string, kind = ''): Decoded<JsonObject> {
   if (mediaType !== '' && !bodyMediaTypes.includes(mediaType))
@@ -32,7 +32,7 @@ export function decodeBody(bytes: Uint8Array, mediaType: string, kind = ''): Dec
   return objectIn(decodeValue(bytes, mediaType, kind), bytes, kind);
 }
 
-/** Of what was read from `bytes`. Throws ApiError (400) when it is something else. */
+/** Narrows a decoded value to an object. Throws ApiError (400) for any other JSON type. */
 export function objectIn(decoded: Decoded, bytes: Uint8Array, kind: string): Decoded<JsonObject> {
   const { value, duplicates } = decoded;
   if (isJsonObject(value)) return { ...decoded, value };
@@ -45,7 +45,7 @@ export function objectIn(decoded: Decoded, bytes: Uint8Array, kind: string): Dec
   );
 }
 
-/** Any value (a patch, say): YAML when the media type ends so, JSON else. Throws ApiError (400). */
+/** Decodes any JSON or YAML value, such as a patch. Throws ApiError (400). */
 export function decodeValue(bytes: Uint8Array, mediaType: string, kind = ''): Decoded {
   const duplicates: string[] = [];
   try {
@@ -89,7 +89,9 @@ function notRecognised(bytes: Uint8Array, kind: string, why: string): ApiError {
 
 const summaryBytesMax = 30;
 
-/** The first bytes of a body, as the real error shows them: text when it begins like JSON, else hex. */
+/**
+ * Formats the start of a body as kube-apiserver does: as text if it looks like JSON, else as hex.
+ */
 function summary(bytes: Uint8Array): string {
   if (bytes.length === 0) return '<empty>';
   const head = bytes.subarray(0, summaryBytesMax);

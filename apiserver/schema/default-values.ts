@@ -1,5 +1,4 @@
-// The defaults that a custom resource's schema names: of the members of one struct, and whether there are any at all
-// below a node. Built-in types have tables of their own, in kinds/.
+// Extracts the defaults from a CRD schema. Built-in types have their own tables in kinds/.
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
@@ -9,7 +8,7 @@ import { refName, type TypeRegistry } from './type-registry.js';
 export function defaultsOf(node: SchemaNode): ReadonlyMap<string, Default> {
   const defaults = new Map<string, Default>();
   for (const [name, child] of Object.entries(node.properties ?? {})) {
-    const value = child.default as Json | undefined; // as: a schema is JSON
+    const value = child.default as Json | undefined; // Safe because a schema is JSON.
     if (value !== undefined)
       defaults.set(name, { value, bytes: stringifyJson({ [name]: value }).length });
   }
@@ -24,7 +23,7 @@ export function holdsDefaults(node: SchemaNode, types: TypeRegistry): boolean {
   if (name !== undefined) return !types.isBuiltIn(name) && holdsDefaults(types.get(name), types);
   const answer = known.get(node);
   if (answer !== undefined) return answer;
-  // Types may hold themselves: those have no defaults.
+  // Ends the recursion for self-referential types, which have no defaults.
   known.set(node, false);
   const { additionalProperties, items, properties = {} } = node;
   const found =

@@ -1,19 +1,19 @@
-// fillDefaults: fills in every default of a type in the parents that exist, as Go's defaulting does.
-// A default comes once for each item of a list: `defaultBytesMax` keeps a small object from becoming one of any size.
+// Applies schema defaults wherever the parent exists, as Go's defaulting does. Defaults apply to
+// every list item, so `maxDefaultBytes` stops a small object from growing without bound.
 import type { InsteadOfCopies } from '../apimachinery/json/spliced-defaults.js';
 import { cloneJson, ownValue, setKey, stringifyJson } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { freezeJson } from '../apimachinery/json/interned.js';
 import type { Default, MapType, Type } from '../apimachinery/compiled-type.js';
 
-/** As large as the largest object in the store: with more defaults it could not be written. */
+/** The store's object size limit. An object with more defaults could not be written. */
 export const defaultBytesMax = 1.5 * 2 ** 20;
 
-/** What came to objects of a type lately: the most, less a little for each that got less. */
+/** A slowly decaying maximum of the bytes that defaults recently added, by type. */
 const added = new WeakMap<Type, number>();
 const forgottenPart = 1 / 128;
 
-/** As far as is known, defaults make the next object of this type so much longer. */
+/** Estimates how many bytes defaults will add to the next object of this type. */
 export const addedBytesOf = (type: Type): number => added.get(type) ?? 0;
 
 function note(type: Type, bytes: number): void {
@@ -23,14 +23,14 @@ function note(type: Type, bytes: number): void {
 
 interface Filling {
   isChanged: boolean;
-  /** Below zero: there were more defaults than an object can hold, and the rest was left out. */
+  /** Negative if the limit was exceeded and the remaining defaults were skipped. */
   bytesLeft: number;
   readonly instead: InsteadOfCopies | undefined;
 }
 
 /**
- * Changes `object` and says whether it did, and whether all defaults are there; running it again changes nothing.
- * `instead`: of copies of large defaults, where nobody will change the object.
+ * Applies defaults in place and is idempotent. Returns whether the object changed and whether all
+ * defaults fit. Pass `sharing` to avoid copying large defaults if the object will not be mutated.
  */
 export function fillDefaults(
   object: JsonObject,
@@ -88,11 +88,14 @@ function fillMembers(object: JsonObject, map: MapType, filling: Filling): void {
   }
 }
 
-/** Smaller ones are copied and printed in no time. */
+/** Smaller defaults are cheap to copy and serialize. */
 const copiedBytesMax = 4096;
 const texts = new WeakMap<Default, Uint8Array | 'none'>();
 
-/** Undefined: it is small, or defaults belong into it. So all texts together are no longer than their definitions. */
+/**
+ * Returns the cached JSON of a large default, or undefined if it is small or has nested defaults to
+ * apply. The latter rule keeps the cache no larger than the CRDs.
+ */
 function textOf(standard: Default, type: Type | undefined): Uint8Array | undefined {
   if (standard.bytes <= copiedBytesMax) return undefined;
   const text = texts.get(standard) ?? printWhole(standard.value, type) ?? 'none';
@@ -109,7 +112,7 @@ function printWhole(value: Json, type: Type | undefined): Uint8Array | undefined
   return new TextEncoder().encode(stringifyJson(value));
 }
 
-/** A schema may have thousands of members that the object lacks, and the object may be one of thousands. */
+/** Iterates over the smaller key set, because a schema may have thousands of absent fields. */
 function namesOfBoth(object: JsonObject, types: ReadonlyMap<string, Type>): Iterable<string> {
   if (types.size < 8) return types.keys();
   const present = Object.keys(object);

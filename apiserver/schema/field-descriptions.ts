@@ -1,10 +1,11 @@
-// What `kubectl explain` and the OpenAPI documents say of built-in types and their fields: Kubernetes' own texts, which
-// scripts/build-field-descriptions.mjs takes from packages of development. Read on first use; where they were not built, types say how to get them.
+// Kubernetes' descriptions of built-in types and fields, for OpenAPI and `kubectl explain`.
+// scripts/build-field-descriptions.mjs extracts them from dev dependencies. They are loaded on
+// first use; if they were not built, type descriptions say how to build them.
 import { existsSync, readFileSync } from 'node:fs';
 import { bundlePath } from '../paths.js';
 import type { SchemaName } from './type-registry.js';
 
-/** By the client library's names, `V1Pod` or `CoreV1Event`: the type's text and those of its fields. */
+/** Type and field descriptions, by client library model name (`V1Pod`, `CoreV1Event`). */
 export type FieldTexts = Readonly<
   Record<string, readonly [type: string, fields: Readonly<Record<string, string>>]>
 >;
@@ -14,14 +15,14 @@ const notBuilt = 'The texts of types and fields are not here yet: "npm run build
 const conventions =
   'More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md';
 
-/** Of types that are younger than the texts of such fields. */
+/** Fallbacks for types that are newer than the extracted descriptions. */
 const commonTexts: Readonly<Record<string, string>> = {
   metadata: `Standard object's metadata. ${conventions}#metadata`,
   spec: `Specification of the desired behavior. ${conventions}#spec-and-status`,
   status: `Most recently observed status. Populated by the system. Read-only. ${conventions}#spec-and-status`,
 };
 
-/** Of the lists that custom resources come in. */
+/** Descriptions for the list types of custom resources. */
 export const listTexts = {
   type: (listKind: string, kind: string): string => `${listKind} is a list of ${kind}`,
   items: (plural: string): string => `List of ${plural}. ${conventions}`,
@@ -51,7 +52,7 @@ export class Descriptions {
     return Object.hasOwn(commonTexts, field) ? commonTexts[field] : undefined;
   }
 
-  /** Fields that the server adds to a custom resource's schema; none other is described by us. */
+  /** Describes only the fields that the server adds to a custom resource's schema. */
   ofCustomField(field: string): string | undefined {
     return field === 'apiVersion' || field === 'kind' || field === 'metadata'
       ? this.ofField('io.k8s.api.core.v1.ConfigMap', field)
@@ -63,7 +64,7 @@ export class Descriptions {
   }
 }
 
-/** `io.k8s.api.core.v1.Event` is CoreV1Event where other groups have an Event too, as most are not: V1Pod. */
+/** Model names include the group only if the kind is ambiguous: CoreV1Event, but V1Pod. */
 function entryOf(texts: FieldTexts, schema: SchemaName): FieldTexts[string] | undefined {
   const [group = '', version = '', kind = ''] = schema.split('.').slice(-3);
   const short = `${upper(version)}${kind}`;
@@ -77,5 +78,6 @@ const upper = (word: string): string => word.slice(0, 1).toUpperCase() + word.sl
 function readFieldTexts(): FieldTexts | undefined {
   const file = bundlePath('field-texts.json');
   if (!existsSync(file)) return undefined;
-  return (JSON.parse(readFileSync(file, 'utf8')) as { models: FieldTexts }).models; // as: the file is ours
+  // Safe because the build generates the file.
+  return (JSON.parse(readFileSync(file, 'utf8')) as { models: FieldTexts }).models;
 }

@@ -1,10 +1,11 @@
-// Where in an object of a type a JSON pointer leads: the field's name in errors, `spec.containers[0].name`, and what
-// errors are sorted by.
+// Converts a JSON pointer to a field path such as `spec.containers[0].name`, and to a sort key.
 import type { Type } from '../apimachinery/compiled-type.js';
 
 export interface Place {
   readonly field: string;
-  /** The number of each step on the way: a member's in its type, an item's in its list. */
+  /**
+   * The sort key: at each step, the field's position in its type or the item's index in its list.
+   */
   readonly ranks: readonly number[];
 }
 

@@ -42,5 +42,5 @@ const named: Readonly<Record<string, string>> = {
   'v1.HTTPGetAction.scheme': 'v1.URIScheme',
 };
 
-/** `where` is the struct's Go type and the JSON member: `v1.PodSpec.restartPolicy`. */
+/** `where` is the struct's Go type and the JSON field name: `v1.PodSpec.restartPolicy`. */
 export const goStringType = (where: string): string => named[where] ?? 'string';

@@ -1,7 +1,7 @@
-// jsonSchemaOf: what a built-in type's facts demand, as JSON Schema with keywords of our own: what a value `is`, which
-// members a struct `needs`, the `choices` of a text, bounds, lists of `distinct` items. A member of another definition's
-// type says `{ struct: name }`, so that each definition is compiled on its own (compile-validators.ts).
-// What is needed follows Go: an empty text or list is a missing one, of a missing struct Go sees the zero value.
+// Converts a built-in type to JSON Schema with custom keywords: `is` (type), `needs` (required
+// fields), `choices` (enum), bounds and `distinct` (unique items). `{ struct: name }` refers to
+// another definition, so that each compiles separately. As in Go, an empty string or list counts as
+// missing, and a missing struct is validated as its zero value.
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import type { Type } from '../apimachinery/compiled-type.js';
 import { refName, type SchemaName, type TypeRegistry } from './type-registry.js';
@@ -16,7 +16,7 @@ import {
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** The members of a path inside an object. */
+/** The field names along a path in an object. */
 export type MemberPath = readonly string[];
 
 export function jsonSchemaOf(name: SchemaName, types: TypeRegistry): JsonSchema {
@@ -33,10 +33,10 @@ export function jsonSchemaOf(name: SchemaName, types: TypeRegistry): JsonSchema 
   };
 }
 
-/** `content`: an empty text or list will not do. */
+/** `content` also rejects an empty string or list. */
 export type Need = 'value' | 'content';
 
-/** What to call required when a member is missing: the member itself, or what is missed inside its zero value. */
+/** Returns the paths to report for a missing field: itself, or its zero value's required fields. */
 export function missedPaths(
   name: SchemaName,
   member: string,
@@ -61,7 +61,8 @@ function membersOf(name: SchemaName, types: TypeRegistry): readonly Member[] {
     const type = map.fields.get(key)?.type;
     const free = { key, need: 'value', missed: [] } as const;
     if (type === undefined) return { ...free, schema: {} };
-    // The real server trusts who may write the status; nobody writes lists' metadata, objects' has its own rules.
+    // kube-apiserver trusts status writers. List metadata is never written; ObjectMeta has own
+    // rules.
     if (isTop && refName(child) === objectMetaName)
       return { ...free, schema: { struct: objectMetaName } };
     if (isTop && (key === 'status' || key === 'metadata') && type.map !== undefined)
@@ -98,11 +99,16 @@ function memberOf(
   return { key, schema, need: need ?? 'value', missed: isMissed ? missed : [] };
 }
 
-/** What is missed in the zero value of a struct. (No struct requires itself, or it could not exist.) */
+/**
+ * Returns the required paths of a struct's zero value. It ends because no struct requires itself.
+ */
 const zeroMisses = (name: SchemaName, types: TypeRegistry): MemberPath[] =>
   types.derived(membersOf, name).flatMap(({ missed }) => missed);
 
-/** Go cannot tell a missing number or bool from its zero: only those marked required are asked for. */
+/**
+ * Go cannot tell an unset number or bool from zero, so only explicitly marked integers are
+ * required.
+ */
 function needOf({ leaf, map, list }: Type, node: SchemaNode): Need | undefined {
   if (leaf === 'string' || leaf === 'bytes') return 'content';
   if (leaf !== undefined) {
@@ -137,7 +143,7 @@ function valueSchema(
 
 export interface Choices {
   readonly supported: readonly string[];
-  /** An empty text counts as an absent one, but as a list's item. */
+  /** Whether an empty string counts as unset. It never does as a list item. */
   readonly orEmpty: boolean;
 }
 
@@ -147,8 +153,8 @@ function choicesOf(node: SchemaNode, isAsked: boolean, orEmpty: boolean): JsonSc
 }
 
 /**
- * Declarative validation's markers and our keywords that say the same. Those of the names of formats are the kinds'
- * own matter; `kubebuilder:` markers are there for documentation, no server looks at them.
+ * Maps declarative validation markers to keywords. Format markers are left to each kind's
+ * validation, and `kubebuilder:` markers are only documentation.
  */
 const markerKeywords: Readonly<Record<string, string>> = {
   'k8s:minimum': 'atLeast',

@@ -1,4 +1,4 @@
-// listOf: how the items of a list are owned and merged, from what its schema says.
+// Derives from a list's schema how its items are owned and merged.
 import { compareText } from '../apimachinery/utf8-compare.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
@@ -26,19 +26,22 @@ export function listOf(
   };
 }
 
-/** What an item without this key is told apart by. A Go struct always has its required members: an absent one is '' or 0. */
+/** Returns the value of a missing list key. In a Go struct, a missing required field is '' or 0. */
 function keyDefault(
   { properties = {}, required }: SchemaNode,
   name: string,
   isBuiltIn: boolean,
 ): Json | undefined {
   const property = Object.hasOwn(properties, name) ? properties[name] : undefined;
-  if (property?.default !== undefined) return property.default as Json; // as: a schema is JSON
+  // Safe because a schema is JSON.
+  if (property?.default !== undefined) return property.default as Json;
   if (!isBuiltIn || required?.includes(name) !== true) return undefined;
   return property?.type === 'string' ? '' : property?.type === 'integer' ? 0 : undefined;
 }
 
-/** Undefined: atomic; none: a set. Older types only say how they merge in a strategic merge patch. */
+/**
+ * Returns undefined for an atomic list and [] for a set. Older types only have a patch strategy.
+ */
 function keysOf(node: SchemaNode): readonly string[] | undefined {
   switch (node['x-kubernetes-list-type']) {
     case 'atomic':

@@ -1,48 +1,48 @@
-// prune: makes an object what Go's decoder would have kept of it. Members the type does not have go (their paths are
-// returned), null means absent, empty optional lists and maps go as `omitempty` drops them, quantities and times take
-// their canonical text, and zero values are added (zero-values.ts). Run it on what decodeProblem found to fit.
+// Normalizes an object as Go's decoder would: drops unknown fields, nulls and empty `omitempty`
+// collections, canonicalizes quantities and times, and adds zero values. The object must already
+// have passed findDecodeError.
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { canonicalQuantity, quantityText } from '../apimachinery/quantity.js';
 import { formatMicroTime, formatTime, parseTime } from '../apimachinery/time.js';
 import type { Field, LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
 import { fillStructZeros, fillZeros } from './zero-values.js';
 
-/** The real decoder stops collecting there, too. */
+/** kube-apiserver's decoder has the same limit. */
 const unknownPathsMax = 100;
-/** None is told after so much text: in a custom resource each path may be as long as the body. */
+/** Limits the total length, because a path in a custom resource can be as long as the body. */
 const toldLengthMax = 64 * 1024;
 
 const noRepeats: ReadonlySet<string> = new Set();
 
 export interface PruneOptions {
-  /** A built-in type: also empty optional lists and maps go, and values take their canonical form. */
+  /** For built-in types, empty optional collections are dropped and values are canonicalized. */
   readonly isBuiltIn?: boolean;
-  /** decodeBody's `duplicate field "spec.x"`: those that are members of the type are problems, too. */
+  /** The duplicate field messages from decodeBody. Those for known fields are reported. */
   readonly repeated?: ReadonlySet<string> | undefined;
-  /** A custom resource's nulls stay, also where its schema does not allow them. */
+  /** Preserves a custom resource's nulls even in fields that are not nullable. */
   readonly keepsNulls?: boolean | undefined;
 }
 
 export interface Pruned {
-  /** What the strict decoder finds, in document order: `unknown field "spec.containers[0].foo"`. */
+  /** Strict decoding errors in document order, such as `unknown field "spec.containers[0].foo"`. */
   readonly problems: readonly string[];
   readonly hasDropped: boolean;
 }
 
-/** Changes `value`. What is inside unknown members is not decoded, so nothing is said of it. */
+/** Prunes `value` in place. Nothing inside an unknown field is reported. */
 export function prune(value: Json, type: Type, options: PruneOptions = {}): Pruned {
   const walk = new PruneWalk(options);
   walk.prune(value, type, '');
   return walk;
 }
 
-/** As decode.ts words it. */
+/** Formats the message for a duplicate field. */
 export const repeatedText = (path: string): string => `duplicate field ${JSON.stringify(path)}`;
 
 class PruneWalk implements Pruned {
   readonly problems: string[] = [];
   hasDropped = false;
-  /** Also in the metadata of a custom resource. */
+  /** Also true within the metadata of a custom resource. */
   #isBuiltIn: boolean;
   readonly #repeated: ReadonlySet<string>;
   readonly #keepsNulls: boolean;
@@ -55,7 +55,7 @@ class PruneWalk implements Pruned {
     this.#keepsNulls = keepsNulls;
   }
 
-  /** True: a list or an open map, and nothing in it. */
+  /** Returns true if the value is an empty list or map. */
   prune(value: Json, { leaf, map, list }: Type, path: string): boolean {
     if (leaf !== undefined) return false;
     if (map === undefined) {
@@ -80,7 +80,9 @@ class PruneWalk implements Pruned {
     }
   }
 
-  /** True: there are none. Asks for the keys once: of 100,000 labels nothing takes longer, but all their values. */
+  /**
+   * Returns true if the map is empty. Lists the keys only once, which is slow for 100,000 labels.
+   */
   #values(map: JsonObject, { others: type, dropsNulls }: MapType, path: string): boolean {
     const keys = Object.keys(map);
     if (type === undefined) return keys.length === 0;
@@ -143,7 +145,7 @@ class PruneWalk implements Pruned {
       return;
     }
     if (type.objectsAs !== undefined) {
-      // Its own decoder is not strict: what it does not know goes without a word.
+      // Go's nested decoder is not strict, so it drops unknown fields silently.
       if (isJsonObject(value)) prune(value, type.objectsAs, { isBuiltIn: this.#isBuiltIn });
     } else if (type.leaf === undefined) {
       const isEmpty = this.prune(value, type, join(path, key));
@@ -167,14 +169,14 @@ class PruneWalk implements Pruned {
   }
 }
 
-/** Of any kind it has Go types. */
+/** Matches paths in metadata, which has Go types for every kind. */
 const ofMetadata = /^metadata(?:$|[.[])/;
 
 const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
 
 const canonicalTime = /^[\d-]{10}T[\d:]{8}Z$/;
 
-/** The text Go would write for the value it read. */
+/** Returns the value as Go would serialize it after decoding. */
 function canonical(value: Json, leaf: LeafKind): Json {
   if (leaf === 'quantity') return canonicalQuantity(quantityText(value));
   if (leaf === 'bytes' && Array.isArray(value))
@@ -202,7 +204,7 @@ const zeroLeaves: Readonly<Record<LeafKind, Json>> = {
   raw: null,
 };
 
-/** What a null inside a list or a map decodes to. */
+/** Returns the value that a null in a list or map decodes to. */
 function zeroOf(type: Type): Json {
   if (type.leaf !== undefined) return zeroLeaves[type.leaf];
   const zero = type.map === undefined ? [] : {};

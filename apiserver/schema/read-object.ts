@@ -1,5 +1,5 @@
-// readObject: from decoded JSON to a KubeObject of the expected kind, in the order of the real server: group,
-// version and kind, types, unknown and repeated members (dropped, warned of or refused), defaults.
+// Converts parsed JSON to a KubeObject in kube-apiserver's order: checks the GVK, checks types,
+// handles unknown and duplicate fields according to fieldValidation, and applies defaults.
 import { badRequest, entityTooLarge } from '../apimachinery/api-error.js';
 import {
   apiVersionOf,
@@ -22,10 +22,10 @@ export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 export interface ReadOptions {
   readonly gvk: GroupVersionKind;
   readonly schemaName: SchemaName;
-  /** An apiVersion that is taken as well, and means the same. */
+  /** An equivalent apiVersion that is also accepted. */
   readonly olderVersion?: string | undefined;
   readonly fieldValidation: FieldValidation;
-  /** Custom resources: a null where the schema allows none is not taken for absent, but left to be refused. */
+  /** Preserves a custom resource's non-nullable nulls, so that validation rejects them. */
   readonly keepsNulls?: boolean | undefined;
   readonly wholeFloats?: readonly WholeFloat[] | undefined;
   /** Becomes a Warning header. */
@@ -35,8 +35,9 @@ export interface ReadOptions {
 }
 
 /**
- * Changes `value` and returns it as an object of `options.gvk`. `duplicates` are decodeBody's. Throws ApiError (400).
- * Constraints (required, enums, ...) are checked later, by Validator.validate, after admission.
+ * Converts `value` in place. `duplicates` comes from decodeBody. Constraints such as required
+ * fields and enums are checked after admission, by Validator.validate.
+ * @throws ApiError 400 if the value cannot be decoded.
  */
 export function readObject(
   value: JsonObject,
@@ -48,7 +49,7 @@ export function readObject(
   return withDefaults(value, options);
 }
 
-/** As readObject, one pass over the value after the other. */
+/** The incremental form of `readObject`, which yields between passes. */
 export function* readObjectInSteps(
   value: JsonObject,
   duplicates: readonly string[],
@@ -61,12 +62,12 @@ export function* readObjectInSteps(
   return withDefaults(value, options);
 }
 
-/** False: a custom resource of another kind. Its validation will say so, and this schema has nothing to say of it. */
+/** Returns false for a custom resource of another kind, which validation rejects later. */
 function isOfKind(value: JsonObject, options: ReadOptions): boolean {
   const { schemaName, types, validator, gvk, olderVersion } = options;
   if (olderVersion !== undefined && value['apiVersion'] === olderVersion)
     value['apiVersion'] = apiVersionOf(gvk.group, gvk.version);
-  // DeleteOptions and its like belong to every group version.
+  // Types such as DeleteOptions belong to every group version.
   const isShared = (types.get(schemaName)['x-kubernetes-group-version-kind'] ?? []).length > 1;
   if (!isShared) setKind(value, gvk, types.isBuiltIn(schemaName));
   const misfit = validator.decodeError(value, schemaName, gvk.kind, options.wholeFloats);
@@ -74,7 +75,7 @@ function isOfKind(value: JsonObject, options: ReadOptions): boolean {
   return isShared || value['kind'] === gvk.kind;
 }
 
-/** Drops unknown members and tells of them, and of repeated ones. */
+/** Drops unknown fields, and reports unknown and duplicate fields. */
 function settleMembers(
   value: JsonObject,
   duplicates: readonly string[],
@@ -83,8 +84,8 @@ function settleMembers(
   const { schemaName, types } = options;
   const type = typeOf(schemaName, types);
   const isBuiltIn = types.isBuiltIn(schemaName);
-  // A typed decoder meets repeated and unknown members in one go; YAML's, and those of a custom resource, are found
-  // before any member is looked up in a type.
+  // A typed decoder reports duplicate and unknown fields in one pass. For YAML and custom
+  // resources, duplicates are reported first.
   const isTyped = isBuiltIn && !duplicates.some(isOfYaml);
   if (isTyped) {
     const repeated = duplicates.length === 0 ? undefined : new Set(duplicates);
@@ -102,16 +103,17 @@ function withDefaults(value: JsonObject, { schemaName, types }: ReadOptions): Ku
       `Request entity too large: defaults of more than ${defaultBytesMax} bytes`,
     );
   const hasMetadata = type.map?.fields.has('metadata') === true;
-  return hasMetadata ? withMetadata(value) : (value as KubeObject); // as: see there
+  // Safe because types without metadata are only used as untyped JSON.
+  return hasMetadata ? withMetadata(value) : (value as KubeObject);
 }
 
 function withMetadata(value: JsonObject): KubeObject {
   if (!isJsonObject(value['metadata'])) value['metadata'] = {};
-  // setKind and decodeError have made sure of apiVersion, kind and metadata.
+  // Safe because setKind and decodeError checked apiVersion, kind and metadata.
   return value as KubeObject;
 }
 
-/** Fills in what a typed client may leave out; refuses another version, and of a built-in type another kind. */
+/** Fills in an omitted apiVersion and kind. Rejects a wrong version, or a wrong built-in kind. */
 function setKind(value: JsonObject, gvk: GroupVersionKind, isBuiltIn: boolean): void {
   const expected = apiVersionOf(gvk.group, gvk.version);
   const { apiVersion, kind } = value;
@@ -162,7 +164,7 @@ function goWord(value: unknown): string {
 
 const isOfYaml = (text: string): boolean => text.startsWith('line ');
 
-/** `first` were found before `problems`. */
+/** The errors in `first` are reported before those in `problems`. */
 function reportProblems(
   problems: readonly string[],
   first: readonly string[],

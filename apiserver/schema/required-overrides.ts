@@ -1,9 +1,9 @@
-// Where the facts and the real server differ: members the schema calls required that no validation asks for (or
-// that other code words better), and the few list keys that validation compares. See json-schema.ts.
+// Corrections where the schema data differs from kube-apiserver's validation: required fields that
+// it does not enforce or reports differently, and the list keys that must be unique.
 
-/** `Struct.member`, as Go names the struct without its package. */
+/** Required fields that schema validation skips, as `Struct.field` without the Go package. */
 const notAsked: ReadonlySet<string> = new Set([
-  // "" is a value here.
+  // An empty string is valid.
   'HTTPHeader.value',
   'Sysctl.value',
   'ExpressionWarning.fieldRef',
@@ -12,7 +12,7 @@ const notAsked: ReadonlySet<string> = new Set([
   'CSINodeSpec.drivers',
   'LimitRangeSpec.limits',
   'PodFailurePolicy.rules',
-  // A token for the server itself, a zone without a name.
+  // An empty audience means the API server, and a zone may have no name.
   'TokenRequest.audience',
   'ForZone.name',
   // Zero structs are legal.
@@ -20,7 +20,7 @@ const notAsked: ReadonlySet<string> = new Set([
   'Event.involvedObject',
   'WeightedPodAffinityTerm.podAffinityTerm',
   'PreferredSchedulingTerm.preference',
-  // Zero is a generation; the count has a rule of its own.
+  // Generation 0 is valid, and the count has its own rule.
   'ResourcePool.generation',
   'ResourcePool.resourceSliceCount',
   // apiserver/apimachinery/validation/object-meta.ts says `must not be empty`.
@@ -28,7 +28,7 @@ const notAsked: ReadonlySet<string> = new Set([
   'OwnerReference.kind',
   'OwnerReference.name',
   'OwnerReference.uid',
-  // Worded by the kinds' own rules.
+  // Reported by each kind's own validation.
   'AuditAnnotation.key',
   'AuditAnnotation.valueExpression',
   'CustomResourceColumnDefinition.jsonPath',
@@ -68,24 +68,26 @@ const notAsked: ReadonlySet<string> = new Set([
   'Variable.expression',
   'Variable.name',
   'WebhookConversion.conversionReviewVersions',
-  // Worded by the strategies of pods and quotas.
+  // Reported by the Pod and ResourceQuota strategies.
   'NodeSelectorRequirement.operator',
   'ScopedResourceSelectorRequirement.operator',
   'ScopedResourceSelectorRequirement.scopeName',
-  // A review without a token is a 400 of its own.
+  // A TokenReview without a token gets a specific 400.
   'TokenReviewSpec.token',
-  // One that is missing selects no pods of the template's: that is what is said of it.
+  // A missing selector is reported as not matching the template's labels.
   'DaemonSetSpec.selector',
   // apiserver/apimachinery/selectors/label-selector.ts: validateLabelSelector names the operators.
   'LabelSelectorRequirement.key',
   'LabelSelectorRequirement.operator',
 ]);
 
-/** A `spec` is a struct in Go, never missing: what it requires is asked for, not itself. */
+/** `spec` is a non-pointer struct in Go, so its required fields are reported instead of itself. */
 export const isAsked = (structName: string, member: string): boolean =>
   member !== 'spec' && !notAsked.has(`${structName}.${member}`);
 
-/** Enums whose faults a kind's strategy, or apiserver/apimachinery/selectors/label-selector.ts, words otherwise than `Unsupported value`. */
+/**
+ * Enums that a strategy or label-selector.ts reports with a message other than `Unsupported value`.
+ */
 const wordedElsewhere: ReadonlySet<string> = new Set([
   'NodeSelectorRequirement.operator',
   'PriorityClass.preemptionPolicy',
@@ -101,7 +103,7 @@ const wordedElsewhere: ReadonlySet<string> = new Set([
 export const isEnumChecked = (structName: string, member: string): boolean =>
   !wordedElsewhere.has(`${structName}.${member}`);
 
-/** Pointers in Go: an empty text is there, and none of the choices. */
+/** Pointer fields in Go, where an empty string is a set value and therefore fails the enum. */
 const emptyIsGiven: ReadonlySet<string> = new Set([
   'EndpointPort.protocol',
   'HPAScalingRules.selectPolicy',
@@ -124,13 +126,15 @@ const emptyIsGiven: ReadonlySet<string> = new Set([
 export const isEmptyGiven = (structName: string, member: string): boolean =>
   emptyIsGiven.has(`${structName}.${member}`);
 
-/** Optional structs that are no pointers in Go, so that what they require is missed when they are missing. */
+/**
+ * Optional non-pointer structs in Go, whose required fields are reported even if they are absent.
+ */
 export const isSeenWhenMissing = (structName: string, member: string): boolean =>
   member === 'spec' || (structName === 'ReplicaSetSpec' && member === 'template');
 
 /**
- * Lists whose items must differ in a member (or, '', as a whole). The many other map lists of the built-in types are
- * compared by a kind's strategy, or not at all: two env variables of one name are legal.
+ * Lists whose items must be unique by a field, or as a whole for ''. Other built-in map lists are
+ * checked by a strategy or not at all: two env variables may have the same name.
  */
 const distinct: Readonly<Record<string, string>> = {
   'MutatingWebhookConfiguration.webhooks': 'name',

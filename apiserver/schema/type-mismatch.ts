@@ -1,4 +1,4 @@
-// misfitOf: why a value is not of a kind, in JSON Schema's words. For the decoder's words see decode-error.ts.
+// Describes type mismatches in JSON Schema's terms. decode-error.ts has Go's decoder messages.
 import { showValue, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import { isQuantity } from '../apimachinery/quantity.js';
@@ -20,7 +20,7 @@ const time: Form = {
 
 const forms: Readonly<Partial<Record<ValueKind, Form>>> = {
   string: text,
-  // The decoder has just read the base64, which may be a megabyte.
+  // The decoder has already checked the Base64, which may be a megabyte.
   bytes: text,
   bool: { types: ['boolean'] },
   double: { types: ['number', 'integer'] },
@@ -37,7 +37,7 @@ const forms: Readonly<Partial<Record<ValueKind, Form>>> = {
   object: { types: ['object'] },
 };
 
-/** Go reads null as nothing. A bigint is an integer. */
+/** Returns undefined if the value fits. Null counts as unset, and a bigint is always accepted. */
 export function misfitOf(value: Json, kind: ValueKind): Omit<FieldError, 'field'> | undefined {
   const form = forms[kind];
   if (value === null || typeof value === 'bigint' || form === undefined) return undefined;

@@ -1,5 +1,5 @@
-// TypeRegistry: every known type by definition name. The built-in ones are facts read from schemas/ on first
-// use; custom resources' come and go with `put` and `delete`. What is compiled from a type lives in `derived`.
+// The registry of schemas by definition name. Built-in types are loaded from schemas/ on first use,
+// and CRD types are added and removed at run time. `derived` caches data compiled from them.
 import { readFileSync } from 'node:fs';
 import type { GroupVersionKind } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
@@ -26,12 +26,15 @@ export class TypeRegistry {
   #byKind: Map<string, SchemaName> | undefined;
   readonly #derived = new Map<unknown, Map<SchemaName, unknown>>();
 
-  /** Built-in types never change: registries may have those of another one, and share what is derived from them. */
+  /**
+   * Built-in types are immutable, so a registry may share them, and their derived data, with
+   * another.
+   */
   constructor(builtIn: TypeRegistry | (() => Definitions)) {
     this.#builtIn = builtIn;
   }
 
-  /** The definition; an unknown name is a fault of ours, so it throws. */
+  /** Returns the definition. Throws for an unknown name, which is a bug. */
   get(name: SchemaName): SchemaNode {
     const node = this.#find(name);
     if (node === undefined) throw new Error(`no type is called ${name}`);
@@ -46,7 +49,7 @@ export class TypeRegistry {
     return !this.#custom.has(name) && this.has(name);
   }
 
-  /** Follows `$ref`s. A ResolveSchema once bound: `types.resolve` may be passed around. */
+  /** Follows `$ref`s. It is bound, so `types.resolve` can be passed as a ResolveSchema. */
   readonly resolve = (node: SchemaNode): SchemaNode => {
     let current = node;
     for (let name = refName(current); name !== undefined; name = refName(current))
@@ -72,7 +75,7 @@ export class TypeRegistry {
     return [...Object.keys(this.#builtInTypes()), ...this.#custom.keys()];
   }
 
-  /** What `compute` makes of a type, made once; forgotten when the type changes. */
+  /** Memoizes `compute` for a type until the type changes. */
   derived<T>(compute: (name: SchemaName, types: TypeRegistry) => T, name: SchemaName): T {
     if (this.#builtIn instanceof TypeRegistry && this.isBuiltIn(name))
       return this.#builtIn.derived(compute, name);
@@ -81,7 +84,7 @@ export class TypeRegistry {
       made = new Map<SchemaName, unknown>();
       this.#derived.set(compute, made);
     }
-    // Only `compute` itself writes into its own map.
+    // Safe because this map only holds results of `compute`.
     const known = made.get(name) as T | undefined;
     if (known !== undefined) return known;
     const fresh = compute(name, this);
@@ -101,7 +104,7 @@ export class TypeRegistry {
     return (this.#definitions ??= this.#builtIn());
   }
 
-  /** Custom types refer to built-in ones only, and nothing refers to them: what was made of others stays. */
+  /** No other type refers to a custom type, so only its own derived data is invalidated. */
   #forget(name: SchemaName): void {
     this.#byKind = undefined;
     for (const made of this.#derived.values()) made.delete(name);
@@ -111,7 +114,7 @@ export class TypeRegistry {
     const index = new Map<string, SchemaName>();
     for (const name of this.names()) {
       const kinds = this.get(name)['x-kubernetes-group-version-kind'] ?? [];
-      // DeleteOptions and WatchEvent name every group: they are nobody's own kind.
+      // Skip types such as DeleteOptions and WatchEvent, which are registered in every group.
       if (kinds.length !== 1) continue;
       for (const { group, version, kind } of kinds) index.set(`${group}/${version}/${kind}`, name);
     }
@@ -119,12 +122,12 @@ export class TypeRegistry {
   }
 }
 
-/** Kubernetes' own types, of all servers in this process; the file is read when the first of them is asked for. */
+/** The built-in types, shared by all servers in the process and loaded on first use. */
 export const kubernetesTypes = new TypeRegistry(() => {
   const file = packagePath('schemas/kubernetes-types.json');
-  // The file is ours; its shape is described in schemas/SOURCE.md.
+  // Safe because the file ships with the package. schemas/SOURCE.md describes its format.
   return (JSON.parse(readFileSync(file, 'utf8')) as { definitions: Definitions }).definitions;
 });
 
-/** A server's types: the built-in ones, and room for those of its custom resources. */
+/** Creates a server's registry, which starts with the built-in types. */
 export const loadBuiltInTypes = (): TypeRegistry => new TypeRegistry(kubernetesTypes);

@@ -1,7 +1,9 @@
-// Items of a list that must differ, as a whole or in some of their members: found in one pass however long the list.
+// Finds duplicate list items in one pass, comparing whole items or one field.
 import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
 
-/** A text that two values share only when they are equal: members in order of their keys, 1 as 1n. */
+/**
+ * Returns a canonical string that is the same only for equal values. Keys are sorted; 1n equals 1.
+ */
 export function identityOf(value: Json): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);
@@ -14,7 +16,7 @@ export function identityOf(value: Json): string {
   return `{${members.join(',')}}`;
 }
 
-/** Whether two items are equal: in `member`, or as a whole when it is ''. Items without the member are not compared. */
+/** Compares items by `field`, or as a whole if it is ''. Items without the field are skipped. */
 export const hasRepeats = (list: readonly Json[], member: string): boolean =>
   list.length > 1 && repeatedItems(list, member, 1).length > 0;
 
@@ -23,7 +25,7 @@ export interface Repeated {
   readonly value: Json;
 }
 
-/** Items that an earlier one equals, at most `max`. */
+/** Returns up to `max` items that equal an earlier item. */
 export function repeatedItems(list: readonly Json[], member: string, max: number): Repeated[] {
   const seen = new Set<string>();
   const repeated: Repeated[] = [];

@@ -1,6 +1,5 @@
-// Validator: does an object fit its type (decodeError, a 400) and its constraints (validate, field errors for a 422)?
-// Built-in types are checked by ajv (built-in-validators.ts), a custom resource by the schema its definition brings
-// (apiserver/schema/structural/validate-custom-resource.ts).
+// Checks an object's types (decodeError, a 400) and constraints (validate, a 422). Built-in types
+// use generated validators, and custom resources use their CRD's schema.
 import { badRequest, type ApiError } from '../apimachinery/api-error.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';
 import type { WholeFloat } from '../apimachinery/json/json.js';
@@ -10,7 +9,11 @@ import { decodeProblem, memberProblem, wholeFloatProblem } from './decode-error.
 import type { SchemaName, TypeRegistry } from './type-registry.js';
 import { BuiltInChecks } from './built-in-validators.js';
 import { fieldOf } from './structural/value-validation/context.js';
-import { checkCustom, embeddedProblem, embeddedResources } from './structural/validate-custom-resource.js';
+import {
+  checkCustom,
+  embeddedProblem,
+  embeddedResources,
+} from './structural/validate-custom-resource.js';
 
 export class Validator {
   readonly #types: TypeRegistry;
@@ -21,7 +24,7 @@ export class Validator {
     this.#builtIn = new BuiltInChecks(types);
   }
 
-  /** What the real decoder says when a value has the wrong type: `Pod in version "v1" cannot be handled as a Pod: json: …`. */
+  /** Returns kube-apiserver's decoding error if a value has the wrong type. */
   decodeError(
     object: JsonObject,
     schemaName: SchemaName,
@@ -42,8 +45,8 @@ export class Validator {
   }
 
   /**
-   * Every violated constraint of the schema. `object` fits its type (decodeError said nothing). Of a custom resource, what is as it
-   * was in `old` passes.
+   * Returns every schema violation. `object` must have passed decodeError. For a custom resource,
+   * values that are unchanged from `old` are ratcheted.
    */
   validate(object: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
     if (this.#types.isBuiltIn(schemaName)) return this.#builtIn.check(object, schemaName);
@@ -51,8 +54,8 @@ export class Validator {
   }
 
   /**
-   * What /status of a custom resource answers for: the status alone, whatever has become of the rest since its schema
-   * changed. The words of an error begin below it, as upstream's: `status.num: Invalid value: 15: num in body …`.
+   * Validates only the status of a custom resource, for /status. As in upstream, paths inside
+   * messages are relative to it: `status.num: Invalid value: 15: num in body …`.
    */
   validateStatus({ status }: JsonObject, schemaName: SchemaName, old?: JsonObject): FieldError[] {
     const schema = this.#types.get(schemaName).properties?.['status'];
@@ -61,7 +64,7 @@ export class Validator {
     return errors.map((error) => ({ ...error, field: fieldOf('status', error) }));
   }
 
-  /** Of a custom resource only metadata, its own and that of resources in it, has Go types; the rest is for `validate`. */
+  /** In a custom resource, only its own and embedded metadata have Go types to decode. */
   #decodeProblem(object: JsonObject, schemaName: SchemaName): string | undefined {
     const type = typeOf(schemaName, this.#types);
     if (this.#types.isBuiltIn(schemaName)) return decodeProblem(object, type);

@@ -1,7 +1,6 @@
-// Bodies in application/vnd.kubernetes.protobuf, as typed Go clients (kubectl create, controllers) send them:
-// turned into the JSON the same client would have sent. A message that stands for a plain value, such as the
-// IntOrString 0 or the JSON `false`, is written only when it is set: its zeros stay. Read next: descriptors.ts
-// (which fields there are), well-known-types.ts (plain values), encode.ts (the way back).
+// Decodes application/vnd.kubernetes.protobuf bodies into the JSON that the same Go client would
+// have sent. A message that represents a scalar, such as the IntOrString 0, is only sent when it is
+// set, so its zero value is preserved.
 import { badRequest } from '../../apimachinery/api-error.js';
 import { setKey } from '../../apimachinery/json/keys.js';
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
@@ -26,14 +25,14 @@ interface Field {
 type Message = ReadonlyMap<number, Field>;
 
 const depthMax = 100;
-/** Read in one step: some milliseconds where every other byte is a field. */
+/** The bytes decoded per step, which take a few milliseconds in the worst case. */
 const stepBytes = 32 * 1024;
 
 export class ProtobufDecoder {
   readonly #messages = new Map<string, Message>();
   readonly #messageNameOf: typeof messageNameOf;
 
-  /** @param nameOf finds the message of an apiVersion and a kind */
+  /** @param nameOf returns the message name for an apiVersion and kind. */
   constructor(nameOf = messageNameOf) {
     this.#messageNameOf = nameOf;
   }
@@ -47,7 +46,7 @@ export class ProtobufDecoder {
     }
   }
 
-  /** The same, of a large one. */
+  /** The incremental form of `decode`, for large bodies. */
   *decodeInSteps(body: Uint8Array): Steps<JsonObject> {
     if (protobufMagic.some((byte, index) => body[index] !== byte)) {
       throw badRequest(
@@ -62,7 +61,7 @@ export class ProtobufDecoder {
     }
   }
 
-  /** runtime.Unknown: which type, and its bytes. */
+  /** Decodes the runtime.Unknown envelope and the message in it. */
   *#decodeUnknown(body: Uint8Array): Steps<JsonObject> {
     const { apiVersion, kind, raw } = readEnvelope(body);
     const name = this.#messageNameOf(apiVersion, kind);
@@ -133,7 +132,7 @@ export class ProtobufDecoder {
 
   *#largeMessage(bytes: Uint8Array, type: string, depth: number): Steps<Json | undefined> {
     const message = this.#find(type);
-    // What stands for a plain value has no parts.
+    // Messages that represent scalars are decoded in one step.
     if (message === undefined || embeddedJson.types.has(type) || plainForms[type] !== undefined)
       return this.#message(bytes, type, depth);
     return yield* this.#objectInSteps(bytes, message, depth);
@@ -164,7 +163,7 @@ export class ProtobufDecoder {
     setKey(map, key, value ?? (type === 'string' || type === 'bytes' ? '' : null));
   }
 
-  /** Undefined: a message that stands for "not set" (an empty time). */
+  /** Returns undefined for a message that means unset, such as an empty time. */
   #value(reader: WireReader, wire: number, type: string, depth: number): Json | undefined {
     switch (type) {
       case 'int32':

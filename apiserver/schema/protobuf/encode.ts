@@ -1,6 +1,5 @@
-// Objects as application/vnd.kubernetes.protobuf: what decode.ts reads, written. Members that the table does not have are
-// left out, and so are the zeros that Go writes for fields that are not set: to a reader they are the same as none.
-// Read next: descriptors.ts (which fields there are), well-known-types.ts (plain values).
+// Encodes objects as application/vnd.kubernetes.protobuf. Fields without a descriptor are omitted,
+// as are the zeros that Go writes for unset fields, which readers treat as absent.
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import type { Steps } from '../../apimachinery/incremental.js';
 import { embeddedJson, plainForms } from './well-known-types.js';
@@ -16,7 +15,7 @@ import { BackwardsWriter } from './wire-writer.js';
 /** Writes a field with its tag; null is its zero value. */
 type WriteField = (out: BackwardsWriter, number: number, value: Json) => void;
 
-/** What is a message with members; `form` makes them of a plain value. */
+/** A nested message. `form` converts a JSON scalar to its fields. */
 interface Nested {
   readonly message: Message;
   readonly form: (typeof plainForms)[string] | undefined;
@@ -27,7 +26,7 @@ interface Field {
   readonly number: number;
   readonly mark: FieldMark | undefined;
   readonly write: WriteField;
-  /** Of an `inline` one. */
+  /** The message of an `inline` field. */
   readonly inner: Message | undefined;
   readonly nested: Nested | undefined;
 }
@@ -38,22 +37,22 @@ type Message = readonly Field[];
 const writer = new BackwardsWriter(64 * 1024);
 const messages = new Map<string, Message>();
 
-/** One object without what stands around it in a body. */
+/** An encoded object without its envelope. */
 export interface Encoded {
   readonly apiVersion: string;
   readonly kind: string;
   readonly message: Uint8Array;
 }
 
-/** Undefined: this kind has no protobuf form. */
+/** Returns undefined if the kind has no protobuf encoding. */
 export function encodeObject(object: JsonObject): Encoded | undefined {
-  // The oldest pages of discovery have no version.
+  // Legacy discovery documents have no apiVersion.
   const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(textOf);
   const name = messageNameOf(apiVersion, kind);
   return name === undefined ? undefined : { apiVersion, kind, message: encodeAs(name, object) };
 }
 
-/** The same a part at a time, for large ones. */
+/** The incremental form of `encodeObject`, for large objects. */
 export function* encodeInSteps(object: JsonObject): Steps<Encoded | undefined> {
   const [apiVersion = '', kind = ''] = [object['apiVersion'], object['kind']].map(textOf);
   const name = messageNameOf(apiVersion, kind);
@@ -63,7 +62,7 @@ export function* encodeInSteps(object: JsonObject): Steps<Encoded | undefined> {
   return { apiVersion, kind, message: out.take() };
 }
 
-/** Takes some milliseconds. */
+/** The bytes encoded per step, which take a few milliseconds. */
 const bytesOfStep = 64 * 1024;
 
 interface Writing {
@@ -117,13 +116,13 @@ function* writeValue(
 
 const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
-/** The whole body. */
+/** Wraps an encoded object in its envelope. */
 export function bodyOf({ apiVersion, kind, message }: Encoded): Uint8Array {
   const { head, tail } = envelopeOf(apiVersion, kind, message.length);
   return Buffer.concat([head, message, tail]);
 }
 
-/** `name`: as in the table, `meta.v1.ListMeta`. */
+/** `name` is a descriptor name, such as `meta.v1.ListMeta`. */
 export function encodeAs(name: string, object: JsonObject): Uint8Array {
   writer.clear();
   writeMembers(writer, messageOf(name), object);
@@ -135,7 +134,7 @@ export interface Envelope {
   readonly tail: Uint8Array;
 }
 
-/** What stands around a message of so many bytes in a body (runtime.Unknown): type, message, two empty texts. */
+/** Returns the runtime.Unknown bytes that precede and follow a message of `length` bytes. */
 export function envelopeOf(apiVersion: string, kind: string, length: number): Envelope {
   writer.clear();
   writer.opening(2, length);
@@ -147,14 +146,14 @@ export function envelopeOf(apiVersion: string, kind: string, length: number): En
   return { head: writer.take(), tail: envelopeTail };
 }
 
-/** contentEncoding and contentType. */
+/** The empty contentEncoding and contentType. */
 const envelopeTail = Uint8Array.of(0x1a, 0, 0x22, 0);
 
 function messageOf(name: string): Message {
   const known = messages.get(name);
   if (known !== undefined) return known;
   const fields: Field[] = [];
-  // Before its fields are looked at: schemas hold schemas.
+  // Register before resolving the fields, because messages can be recursive.
   messages.set(name, fields);
   for (const [field, [number, type, mark]] of Object.entries(messageRows(name) ?? {})) {
     const inner = mark === 'inline' ? messageOf(type) : undefined;

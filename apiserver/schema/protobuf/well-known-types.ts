@@ -1,10 +1,12 @@
-// Messages that are plain values in JSON: times, quantities, "a number or a text", JSON inside protobuf. Both ways.
+// Converts messages that are not objects in JSON: times, quantities, IntOrString and raw JSON.
 import { parseJson, stringifyJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { textOf, WireError, WireReader } from './wire-reader.js';
 
 interface PlainForm {
-  /** From the fields of a message to its JSON. Undefined: what Go writes for "not set" (an empty time). */
+  /**
+   * Converts a message's fields to JSON. Returns undefined for unset values, such as an empty time.
+   */
   readonly toJson: (fields: JsonObject) => Json | undefined;
   readonly toFields: (value: Json) => JsonObject;
 }
@@ -25,7 +27,7 @@ export const plainForms: Readonly<Record<string, PlainForm>> = {
   },
   'resource.Quantity': {
     toJson: ({ string: text }) => text ?? '0',
-    // A number where nobody has made a text of it yet.
+    // A quantity that has not been canonicalized may be a number.
     toFields: (quantity) => ({
       string: typeof quantity === 'string' ? quantity : stringifyJson(quantity),
     }),
@@ -68,7 +70,10 @@ export const embeddedJson = {
     return undefined;
   },
 
-  /** The text of that field. Owned fields may come as the text they are: objects have many, and nobody looks into them. */
+  /**
+   * Returns the JSON text. FieldsV1 may be passed as a string, to avoid parsing and reserializing
+   * it.
+   */
   textOf: (type: string, value: Json): string =>
     type === 'meta.v1.FieldsV1' && typeof value === 'string' ? value : stringifyJson(value),
 };
@@ -92,7 +97,7 @@ function timeText({ seconds, nanos }: JsonObject, digits: number): string | unde
 }
 
 function timeFields(text: Json, digits: number): JsonObject {
-  // What is no time is none in protobuf, either.
+  // An invalid time is encoded as unset.
   if (typeof text !== 'string') return {};
   const ms = Date.parse(text);
   if (Number.isNaN(ms)) return {};

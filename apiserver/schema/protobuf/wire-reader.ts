@@ -1,5 +1,5 @@
-// Protobuf's wire format, reading only: tags, varints, length-delimited fields (developers.google.com/protocol-buffers
-// /docs/encoding). Every read is checked against the end of the input. Read next: decode.ts (what fields mean).
+// Reads the protobuf wire format (developers.google.com/protocol-buffers/docs/encoding): tags,
+// varints and length-delimited fields. Every read is bounds-checked.
 
 export class WireError extends Error {
   constructor(message: string) {
@@ -12,10 +12,10 @@ export const wireType = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const
 
 const varintBytesMax = 10;
 
-/** So many bytes of 7 bits each are exact in a number. */
+/** A varint of up to this many bytes fits exactly in a number. */
 const numberBytesMax = 7;
 
-/** Not a TextDecoder: it is slow for short texts, and drops a byte order mark that belongs to the value. */
+/** Avoids TextDecoder, which is slow for short strings and drops a leading byte order mark. */
 export const textOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString();
 
@@ -27,7 +27,7 @@ export class WireReader {
     this.#bytes = bytes;
   }
 
-  /** Bytes that were read. */
+  /** The number of bytes read. */
   get at(): number {
     return this.#at;
   }
@@ -41,7 +41,7 @@ export class WireReader {
     return { field: Math.floor(tag / 8), wire: tag % 8 };
   }
 
-  /** 64 bits, unsigned; a bigint only when it is long. */
+  /** Reads an unsigned 64-bit varint. Only long encodings are returned as bigint. */
   varint(): number | bigint {
     let value = 0;
     let factor = 1;
@@ -54,7 +54,7 @@ export class WireReader {
     return this.#longVarint(BigInt(value));
   }
 
-  /** Two's complement, as int32 and int64 are sent: negative ones are long. */
+  /** Reads an int32 or int64. Negative values are sent as 64-bit two's complement. */
   signed(): number | bigint {
     const value = this.varint();
     return typeof value === 'number' ? value : BigInt.asIntN(64, value);

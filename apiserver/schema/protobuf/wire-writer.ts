@@ -1,14 +1,14 @@
-// Protobuf fields written from the last to the first into one buffer: when a message's tag is due its length
-// is known already, so nothing is measured first and nothing is copied twice.
+// Writes protobuf fields back to front into one buffer. A message's length is then known before its
+// tag is written, so no sizing pass or extra copy is needed.
 
 const varintType = 0;
 const fixed64Type = 1;
 const lengthType = 2;
 
-/** Shorter texts are written character by character: quicker than the two calls that others take. */
+/** Shorter strings are written in a loop, which is faster than two native calls. */
 const shortChars = 48;
 
-/** A bigger buffer is not kept for what is written next. */
+/** Larger buffers are not reused. */
 const keptBytesMax = 1024 * 1024;
 
 /** Numbers up to here are shifted, not divided. */
@@ -23,7 +23,7 @@ export class BackwardsWriter {
     this.#at = sizeHint;
   }
 
-  /** Bytes so far: the difference of two readings is the length of what was written between them. */
+  /** The number of bytes written so far. */
   get length(): number {
     return this.#bytes.length - this.#at;
   }
@@ -35,18 +35,18 @@ export class BackwardsWriter {
     this.opening(field, this.length - end);
   }
 
-  /** What stands before the content of such a field. */
+  /** Writes the tag and length that precede a length-delimited field's content. */
   opening(field: number, length: number): void {
     this.#varint(length);
     this.#varint(field * 8 + lengthType);
   }
 
-  /** '' and undefined are the absence of the field. */
+  /** Writes a string field, omitting it if it is empty or undefined. */
   text(field: number, value: string | undefined): void {
     if (value !== undefined && value !== '') this.string(field, value);
   }
 
-  /** Also an empty one. */
+  /** Writes a string field, even if it is empty. */
   string(field: number, value: string): void {
     if (value.length > shortChars || !this.#ascii(value)) {
       const length = Buffer.byteLength(value);
@@ -58,20 +58,20 @@ export class BackwardsWriter {
     this.opening(field, value.length);
   }
 
-  /** Fields that were written before, by another or this writer. */
+  /** Writes bytes that are already encoded. */
   raw(bytes: Uint8Array): void {
     this.#reserve(bytes.length);
     this.#bytes.set(bytes, this.#at);
   }
 
-  /** Negative ones in two's complement of 64 bits, as int32 and int64 are sent. */
+  /** Writes an int32 or int64. Negative values are sent as 64-bit two's complement. */
   integer(field: number, value: number | bigint): void {
     if (typeof value === 'bigint' || value < 0) this.#longVarint(BigInt(value));
     else this.#varint(value);
     this.#varint(field * 8 + varintType);
   }
 
-  /** False is the absence of the field. */
+  /** Writes a bool field, omitting it if it is false. */
   flag(field: number, value: boolean): void {
     if (value) this.integer(field, 1);
   }
@@ -82,12 +82,12 @@ export class BackwardsWriter {
     this.#varint(field * 8 + fixed64Type);
   }
 
-  /** What was written so far. */
+  /** Returns a view of the bytes written so far. */
   bytes(): Uint8Array {
     return this.#bytes.subarray(this.#at);
   }
 
-  /** A copy of it; the writer begins anew. */
+  /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const taken = new Uint8Array(this.bytes());
     if (this.#bytes.length > keptBytesMax) this.#bytes = Buffer.allocUnsafeSlow(keptBytesMax >> 4);
@@ -95,12 +95,12 @@ export class BackwardsWriter {
     return taken;
   }
 
-  /** Forgets what was written. */
+  /** Discards the written bytes. */
   clear(): void {
     this.#at = this.#bytes.length;
   }
 
-  /** False, and nothing written: the text has other characters. */
+  /** Returns false, without writing, if the string is not ASCII. */
   #ascii(value: string): boolean {
     this.#reserve(value.length);
     for (let i = 0; i < value.length; i++) {

@@ -1,10 +1,10 @@
-// patternSize: how much a regular expression is when its repetitions are written out, told from its text before
-// anybody compiles it: `(a{100}b){10}` has 9 characters and compiles to a thousand places.
+// Estimates a regular expression's compiled size from its source, with repetitions expanded:
+// `(a{100}b){10}` is short but compiles to about 1,000 instructions.
 
-/** What compiles in some 20 ms. Go stops at millions, which take seconds. */
+/** A pattern of this size compiles in about 20 ms. Go allows millions, which would take seconds. */
 export const patternSizeMax = 10_000;
 
-/** Longer ones are too large whatever they say, and reading them would take a while. */
+/** Longer patterns are rejected without being scanned. */
 const charactersMax = 5 * patternSizeMax;
 
 /** A class of Unicode characters has hundreds of ranges. */
@@ -16,7 +16,7 @@ const foldedEscapeSize = 10;
 const token =
   /\\Q(?<literal>[^\\]*(?:\\(?!E)[^\\]*)*)(?:\\E)?|\\(?<escape>[^])|(?<class>\[\^?\]?[^\]\\]*(?:\\[^][^\]\\]*)*\]?)|\{(?<low>\d{1,4})(?<more>,(?<high>\d{0,4}))?\}|(?<group>[()])|[^]/gy;
 
-/** An upper bound, near enough. */
+/** Returns an approximate upper bound. */
 export function patternSize(text: string): number {
   if (text.length > charactersMax) return text.length;
   const isFolded = /\(\?[a-zA-Z]*i/.test(text);

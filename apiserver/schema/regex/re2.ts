@@ -1,6 +1,6 @@
-// Users' regular expressions: Go's syntax and error texts, matched in linear time (package re2js). Compiled once and
-// kept within a limit of bytes. The automaton is stepped here, not by the package, because one pattern of a few bytes
-// can cost thousands of steps for each character: a walk over one object has so many and no more (MatchSteps).
+// User-supplied regular expressions, with Go's syntax and errors and linear-time matching (re2js).
+// Compiled patterns are kept in a size-limited cache. This module steps the DFA itself to enforce a
+// MatchBudget, because a short pattern can cost thousands of steps per character.
 import { createRequire } from 'node:module';
 import type * as Re2js from 're2js';
 import { CountedText, ReadTooOften } from './read-limited-string.js';
@@ -8,25 +8,25 @@ import { patternSize, patternSizeMax } from './pattern-size.js';
 
 export class PatternError extends Error {}
 
-/** What the patterns of one walk may cost together, in steps of some 5 ns. */
+/** The work budget that all patterns share in one validation pass, in steps of about 5 ns. */
 export class MatchSteps {
   left: number;
 
-  /** Each character of the largest object may meet two patterns. */
+  /** The default lets two patterns scan every character of the largest object. */
   constructor(max = 12_000_000) {
     this.left = max;
   }
 }
 
 const stepsOfCharacter = 3;
-/** For each place in a pattern, where the text leads to a set of places it has not led to before. */
+/** The cost per NFA state of computing a new DFA transition. */
 const stepsOfPlace = 20;
 
-/** A state of re2js' automaton: the places in the pattern that the text so far has led to. */
+/** A DFA state of re2js: the set of NFA states that the input so far has reached. */
 interface State {
   readonly nfaStates: readonly number[];
   readonly isMatch: boolean;
-  /** By class of character; null where nobody has been yet. */
+  /** Transitions by character class. Null if not yet computed. */
   readonly next: readonly (State | null)[] | null;
 }
 
@@ -36,25 +36,25 @@ interface Automaton {
   readonly stateBudget: number;
   readonly memBudget: number;
   start(input: { context(at: number): number }, at: number): State | null;
-  /** Null: its memory is full. */
+  /** Returns null if the DFA's cache is full. */
   step(state: State, characterClass: number, rune: number, anchor: number): State | null;
   resetCache(state: State): State | null;
   runeClass(rune: number): number;
 }
 
-/** Of empty texts and of the first character: begins a line, begins the text. */
+/** The context flags at the start of the input: beginning of line and beginning of text. */
 const beginning = { context: () => 0b101 };
 const endOfText = -1;
 const automatonBytesMax = 1 << 20;
 const bytesOfPlace = 200;
-/** Characters of a text times bytes of a pattern: some 50 ms. */
+/** The limit on input length times program bytes, which takes about 50 ms. */
 const searchedMax = 1e9;
-/** Each takes as long as a few values that an expression looks at: some 50 ms together. */
+/** The limit on the number of matches, which takes about 50 ms. */
 const foundMax = 100_000;
-/** Characters that are read to find them all, again and again: some 50 ms. */
+/** The limit on characters read, including rereads, to find all matches. It takes about 50 ms. */
 const readMax = 500_000;
 
-// Loaded with the first pattern: most servers never see one. Typed by the package's own declarations.
+// Loaded lazily, because most servers never see a pattern. The type is the package's own.
 let loaded: typeof Re2js | undefined;
 const loadPackage = (): typeof Re2js =>
   (loaded ??= createRequire(import.meta.url)('re2js') as typeof Re2js);
@@ -64,7 +64,7 @@ export class GoPattern {
   readonly #programBytes: number;
   readonly #text: string;
   #automaton: Automaton | undefined;
-  /** Tells where a match is, at many times the cost. */
+  /** Finds match positions, which is many times slower than the DFA. */
   #searcher: Re2js.RE2JS | undefined;
 
   /** Throws PatternError, worded as Go's `regexp.Compile`. */
@@ -91,7 +91,7 @@ export class GoPattern {
     return this.#programBytes + used;
   }
 
-  /** Whether some part of the text matches; undefined when the steps ran out first. */
+  /** Returns whether any substring matches, or undefined if the budget is exhausted. */
   matches(text: string, steps = new MatchSteps()): boolean | undefined {
     const automaton = this.#start();
     let state = automaton.start(beginning, 0);
@@ -109,13 +109,13 @@ export class GoPattern {
     return state?.isMatch;
   }
 
-  /** What matches, from left to right, up to `limit` of them; undefined: the text is too long for this pattern, or holds too many. */
+  /** Returns up to `limit` matches in order, or undefined if the search exceeds its limits. */
   find(text: string, limit: number): readonly string[] | undefined {
     if (text.length * this.#programBytes > searchedMax) return undefined;
     const { RE2JS } = loadPackage();
     const isShort = limit === 1 || text.length ** 2 * this.#programBytes <= searchedMax;
     const readAgainMax = Math.min(readMax, searchedMax / this.#programBytes);
-    // as: the package takes both.
+    // Safe because re2js also accepts String objects.
     const input = isShort ? text : (new CountedText(text, readAgainMax) as unknown as string);
     const matcher = (this.#searcher ??= RE2JS.compile(this.#text)).matcher(input);
     const found: string[] = [];
@@ -134,13 +134,13 @@ export class GoPattern {
   #start(): Automaton {
     if (this.#automaton === undefined) {
       this.#set.compile();
-      this.#automaton = this.#set.dfa; // as: declared as `any` in its parts
+      this.#automaton = this.#set.dfa; // Safe because re2js declares the DFA's members as `any`.
     }
     return this.#automaton;
   }
 }
 
-/** A way that is new, or forgotten as the automaton's memory was full. */
+/** Computes a transition that is new or was evicted from the DFA's cache. */
 function follow(
   automaton: Automaton,
   from: State | null,
@@ -160,7 +160,7 @@ function follow(
   return kept === null ? null : automaton.step(kept, characterClass, rune, UNANCHORED);
 }
 
-/** Compiled patterns by text, the one used last at the end. */
+/** An LRU cache of compiled patterns, limited by size in bytes. */
 export class PatternCache {
   readonly #bytesMax: number;
   readonly #patterns = new Map<string, { readonly pattern: GoPattern; bytes: number }>();

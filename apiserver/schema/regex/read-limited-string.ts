@@ -1,5 +1,5 @@
-// A text that may be read so often only. Whoever looks for all that matches `.*b|a` in a text of a's reads it to its end for each of them:
-// 100,000 characters take minutes.
+// A string that limits how many characters may be read. Finding all matches of `.*b|a` in a string
+// of a's rescans to the end for each match, so 100,000 characters would take minutes.
 export class ReadTooOften extends Error {}
 
 export class CountedText extends String {

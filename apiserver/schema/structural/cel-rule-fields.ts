@@ -1,9 +1,9 @@
-// The rules that a schema's author writes (x-kubernetes-validations), as they are written: custom/rules/ compiles them and asks them.
+// Reads and validates the fields of x-kubernetes-validations rules, without compiling their CEL.
 import type { FieldError } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { faultsBy, rowsFor } from './constraint-table.js';
 
-/** Texts that are absent are ''. */
+/** Unset string fields are ''. */
 export interface ValidationRule {
   readonly rule: string;
   readonly message: string;
@@ -14,7 +14,8 @@ export interface ValidationRule {
 }
 
 export function rulesOf(node: SchemaNode): ValidationRule[] {
-  const written = (node['x-kubernetes-validations'] ?? []) as readonly Partial<ValidationRule>[]; // as: so is the shape of JSONSchemaProps
+  // Safe because the schema was decoded as JSONSchemaProps.
+  const written = (node['x-kubernetes-validations'] ?? []) as readonly Partial<ValidationRule>[];
   return written.map((rule) => ({
     rule: rule.rule ?? '',
     message: rule.message ?? '',
@@ -62,7 +63,7 @@ const ofAll = [
   wrong('fieldPath', 'must not contain line breaks', ({ fieldPath }) => hasLines(fieldPath)),
 ];
 
-/** What is wrong with how they are written; whether they can be compiled is asked later. */
+/** Yields errors in the rules' fields. Compilation is checked later. */
 export function* ruleFaults(node: SchemaNode, path: string): Generator<FieldError> {
   for (const [index, rule] of rulesOf(node).entries()) {
     const at = `${path}.x-kubernetes-validations[${index}]`;

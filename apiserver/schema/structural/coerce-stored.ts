@@ -1,6 +1,5 @@
-// repairStored: a custom resource as it lies in the store, whoever wrote it there, made one that can be served: unknown
-// members and malformed metadata go, defaults come. By the schema as it is now of the version it was written in; source:
-// apiextensions' decoding from storage.
+// Coerces a stored custom resource as apiextensions does when it decodes from storage: drops
+// unknown fields and malformed metadata, and applies the current defaults of its stored version.
 import type { InsteadOfCopies } from '../../apimachinery/json/spliced-defaults.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { objectMeta, typeOf } from '../compile-type.js';
@@ -10,7 +9,7 @@ import type { SchemaName, TypeRegistry } from '../type-registry.js';
 import { prune } from '../prune.js';
 import { embeddedResources } from './validate-custom-resource.js';
 
-/** Changes `object`; false: there was nothing to do. `instead`: as fillDefaults has it. */
+/** Mutates `object` and returns whether it changed. For `sharing`, see fillDefaults. */
 export function repairStored(
   object: JsonObject,
   schema: SchemaName,
@@ -25,7 +24,7 @@ export function repairStored(
     isChanged = true;
   } else {
     isChanged = dropMalformed(metadata);
-    // Very old objects have none.
+    // Very old objects have no generation.
     if (!metadata['generation']) {
       metadata['generation'] = 1;
       isChanged = true;
@@ -39,7 +38,7 @@ export function repairStored(
   return fillDefaults(object, type, instead).isChanged || isChanged;
 }
 
-/** Member by member: one wrong label costs all labels. */
+/** Drops whole metadata fields, so one malformed label removes all labels. */
 function dropMalformed(metadata: JsonObject): boolean {
   if (decodeProblem(metadata, objectMeta()) === undefined) return false;
   for (const key of Object.keys(metadata)) {

@@ -1,4 +1,4 @@
-// Rows of the tables that say what can be wrong with a node of a schema, or with a rule in one: each tells of one member, for one reason.
+// Builders for tables of constraints on schema nodes and CEL rules. Each checks one field.
 import {
   forbiddenField,
   invalid,
@@ -9,11 +9,11 @@ import {
 import type { Json } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
-/** Undefined: the node is fine. */
+/** Returns undefined if the node is valid. */
 export type Rule<Node = SchemaNode> = (node: Node, path: string) => FieldError | undefined;
 type Tell = (field: string, why: string, value: Json) => FieldError;
 
-/** The makers of a table's rows. */
+/** Returns the constraint builders for a node type. */
 export function rowsFor<Node extends object>() {
   type Member = keyof Node & string;
   const valueOf = (node: Node, member: Member): Json => node[member] ?? null;
@@ -26,7 +26,7 @@ export function rowsFor<Node extends object>() {
     missing: row((field, why) => required(field, why)),
     barred: row((field, why) => forbiddenField(field, why)),
     wrong: row((field, why, value) => invalid(field, value, why)),
-    /** Whatever is there has to be one of these. */
+    /** If the field is set, it must be one of `values`. */
     oneOf:
       (member: Member, values: readonly string[]): Rule<Node> =>
       (node, path) => {

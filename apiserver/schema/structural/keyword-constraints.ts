@@ -1,5 +1,4 @@
-// What a keyword of a schema asks of the node it stands in. The tables go by keyword: most nodes have few, so large schemas are soon looked
-// through. What lists ask of their items is in list-type-constraints.ts.
+// Constraints on CRD schema nodes, indexed by keyword so that large schemas are checked quickly.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { isSaid } from './schema-path.js';
 import { rowsFor, type Rule } from './constraint-table.js';
@@ -29,7 +28,7 @@ const isEmpty = (value: unknown): boolean =>
 
 const keepsUnknown = 'x-kubernetes-preserve-unknown-fields';
 
-/** Who has one of these writes in another language than ours: other checks could not read the schema. */
+/** Unsupported JSON Schema keywords. Other checks cannot process a schema that uses them. */
 export const foreignFacts = factsOf({
   additionalItems: [never('additionalItems')],
   dependencies: [never('dependencies')],

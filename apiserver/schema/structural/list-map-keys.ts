@@ -1,9 +1,11 @@
-// Which item of a list is which: those of a list of maps belong together by their keys, those of other lists to none.
+// Correlates list items between an old and a new object. Only map lists can be correlated.
 import { equalJson } from '../../apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
-/** Finds the old one of an item. */
+/**
+ * Returns a function that finds an item's old counterpart, or undefined if it is not a map list.
+ */
 export function itemsByKeys(
   old: readonly Json[],
   node: SchemaNode,
@@ -19,7 +21,7 @@ export function itemsByKeys(
   };
 }
 
-/** Whether a value is as it was: the order of a list of maps does not count. */
+/** Compares a value with its old value, ignoring the order of map lists. */
 export function isUnchanged(value: Json, old: Json, node: SchemaNode): boolean {
   if (Array.isArray(value) && Array.isArray(old)) {
     const { items } = node;

@@ -1,4 +1,4 @@
-// What a list asks of its items, and of those of their members that are its keys.
+// The constraints that x-kubernetes-list-type places on a list's items and key properties.
 import { invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { propertyPath } from './schema-path.js';
@@ -22,7 +22,7 @@ const ofArraySets: readonly Rule[] = [
     partOfSet,
     (node) => node.type === 'array' && (node[listType] ?? 'atomic') !== 'atomic',
   ),
-  // The real server shows the other keyword's value.
+  // kube-apiserver quotes the list type here, not the map type.
   (node, path) =>
     node.type === 'object' && node['x-kubernetes-map-type'] !== 'atomic'
       ? invalid(`${path}.x-kubernetes-map-type`, node[listType], partOfSet)
@@ -43,7 +43,7 @@ const ofMaps: readonly Rule[] = [
 
 const keysOf = (list: SchemaNode): readonly string[] => list[listKeys] ?? [];
 
-/** Of the list itself, when its items are objects. */
+/** Constraints on a map list whose items are objects. */
 const ofKeyedLists: readonly Rule[] = [
   wrong(listKeys, 'entries must all be names of item properties', (list) => {
     const members = list.items?.properties ?? {};
@@ -57,7 +57,7 @@ const ofKeyedLists: readonly Rule[] = [
 ];
 
 const ofKeys: readonly Rule[] = [
-  // The real server shows the type of the items here.
+  // kube-apiserver quotes the type of the items here.
   ({ type }, path) =>
     type === 'array' || type === 'object'
       ? invalid(

@@ -1,4 +1,4 @@
-// Defaults may name members that metadata of embedded resources does not have: they go before a default is applied.
+// Prunes unknown fields from defaults for the metadata of embedded resources.
 import { cloneJson } from '../../apimachinery/json/json.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
@@ -6,7 +6,7 @@ import { objectMeta } from '../compile-type.js';
 import { prune } from '../prune.js';
 import { embeddedResources } from './validate-custom-resource.js';
 
-/** A default whose value holds whole resources. */
+/** Prunes a default value that contains whole embedded resources. */
 export function prunedDefault(value: Json, node: SchemaNode): Json {
   const pruned = cloneJson(value);
   for (const { resource } of embeddedResources(pruned, node))
@@ -14,9 +14,9 @@ export function prunedDefault(value: Json, node: SchemaNode): Json {
   return pruned;
 }
 
-/** The schema of an embedded resource's metadata. */
+/** Prunes the schema of an embedded resource's metadata. */
 export function prunedMetadata(node: SchemaNode): SchemaNode {
-  const value = cloneJson((node.default ?? null) as Json); // as: a schema is JSON
+  const value = cloneJson((node.default ?? null) as Json); // Safe because a schema is JSON.
   prune(value, objectMeta());
   const known = Object.entries(node.properties ?? {}).filter(([key]) =>
     objectMeta().map?.fields.has(key),

@@ -1,5 +1,5 @@
-// The places in a definition's schema: how each is called in errors, and what it is to the node around it. Outside of allOf, anyOf,
-// oneOf and not a schema says what an object holds; inside of them, in its branches, only which values are fine.
+// Traverses a CRD schema, giving each node its error path and role. Nodes outside allOf, anyOf,
+// oneOf and not define the structure, while nodes in those branches only validate values.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 
 export interface SchemaPart {
@@ -8,9 +8,9 @@ export interface SchemaPart {
 }
 
 export interface SchemaPlace extends SchemaPart {
-  /** A branch, and whatever is in one, is a `branch`. */
+  /** `branch` applies to a junctor's branches and to everything inside them. */
   readonly role: 'root' | 'member' | 'item' | 'branch';
-  /** Its anyOf may say that an integer is as good as a string. */
+  /** Whether the node may use the int-or-string anyOf pattern. */
   readonly mayTakeEither: boolean;
 }
 
@@ -21,19 +21,21 @@ const noBranches: readonly SchemaNode[] = [];
 export const branchesOf = (
   node: SchemaNode,
   keyword: 'allOf' | 'anyOf' | 'oneOf',
-): readonly SchemaNode[] => (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches; // as: schemas by JSONSchemaProps
+  // Safe because the schema was decoded as JSONSchemaProps.
+): readonly SchemaNode[] => (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches;
 
 export function branchesAt({ node, path }: SchemaPart): SchemaPart[] {
   const branches: SchemaPart[] = [];
   for (const keyword of ['allOf', 'anyOf', 'oneOf'] as const)
     for (const [index, branch] of branchesOf(node, keyword).entries())
       branches.push({ node: branch, path: `${path}.${keyword}[${index}]` });
-  const not = node['not'] as SchemaNode | undefined; // as above
+  // Safe because the schema was decoded as JSONSchemaProps.
+  const not = node['not'] as SchemaNode | undefined;
   if (not !== undefined) branches.push({ node: not, path: `${path}.not` });
   return branches;
 }
 
-/** Every node once, in no order; without what is in additionalProperties of branches, which may have none. */
+/** Yields every node once, in no order. Skips additionalProperties in branches, which forbid it. */
 export function* placesIn(schema: SchemaNode, path: string): Generator<SchemaPlace> {
   const left: SchemaPlace[] = [{ node: schema, path, role: 'root', mayTakeEither: true }];
   for (let place = left.pop(); place !== undefined; place = left.pop()) {
@@ -62,7 +64,9 @@ function addPlacesBelow(place: SchemaPlace, places: SchemaPlace[]): void {
     places.push({ ...branch, role: 'branch', mayTakeEither: branch.node === first });
 }
 
-/** `anyOf: [{type: integer}, {type: string}]` and no more: the one way in which branches may speak of types. */
+/**
+ * Detects exactly `anyOf: [{type: integer}, {type: string}]`, the only types allowed in branches.
+ */
 function takesEither(node: SchemaNode): boolean {
   const types = branchesOf(node, 'anyOf');
   return types.length === 2 && isOnly('integer', types[0]) && isOnly('string', types[1]);
@@ -71,10 +75,10 @@ function takesEither(node: SchemaNode): boolean {
 const isOnly = (type: string, node: SchemaNode = {}): boolean =>
   node.type === type && keywordsOf(node).length === 1;
 
-/** For readers, not for checks. */
+/** Keywords that are only documentation. */
 const remarks: ReadonlySet<string> = new Set(['example', 'externalDocs']);
 
-/** Those that say something: '', false and empty lists are as good as absent. */
+/** Returns the keywords that are set. '', false and empty lists count as unset. */
 export const keywordsOf = (node: SchemaNode): string[] =>
   Object.keys(node).filter((keyword) => isSaid(node[keyword]) && !remarks.has(keyword));
 

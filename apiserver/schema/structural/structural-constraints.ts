@@ -1,5 +1,5 @@
-// What a structural schema asks of each of its nodes, by where the node stands: outside of all branches it has to say what there is,
-// inside of them only which values are fine. One row for each thing that can be wrong.
+// The constraints of a structural schema on each node, by role. Nodes outside junctors must declare
+// their type, and nodes inside them may only validate values.
 import { invalid } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { isSaid, keywordsOf, propertyPath, type SchemaPlace } from './schema-path.js';
@@ -31,7 +31,7 @@ const member =
     return invalid(`${propertyPath(path, name)}.type`, node.type ?? '', `must be ${type}`);
   };
 
-/** What every resource has. */
+/** Constraints on the fields that every resource has. */
 const ofResource = [
   member('apiVersion', 'string'),
   member('kind', 'string'),
@@ -67,7 +67,7 @@ const ofEmbedded: readonly Rule[] = [
   ...ofResource,
 ];
 
-/** The server knows what metadata is; a schema may only narrow the name. */
+/** A schema may only constrain name and generateName in the root's metadata. */
 const isMoreThanName: Test = ({ properties = {} }) => {
   const { metadata } = properties;
   if (metadata === undefined) return false;

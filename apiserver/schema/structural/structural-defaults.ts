@@ -1,7 +1,12 @@
-// defaultErrors: whether what a definition's schema gives by default is fine by that same schema. Nothing else is filled in first: a
-// default has to bring whatever it requires.
+// Validates a CRD's defaults against its own schema. Nested defaults are not applied first, so each
+// default must include its required fields.
 import { compareText } from '../../apimachinery/utf8-compare.js';
-import { invalid, linesOf, violationsMax, type FieldError } from '../../apimachinery/validation/field-error.js';
+import {
+  invalid,
+  linesOf,
+  violationsMax,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json } from '../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { checkValue } from './value-validation/validate.js';
@@ -10,7 +15,10 @@ import { MatchSteps } from '../regex/re2.js';
 import { propertyPath, type SchemaPart } from './schema-path.js';
 import { embeddedResource, embeddedResources } from './validate-custom-resource.js';
 
-/** In the order of the schema, up to some more than violationsMax. The schema is structural. */
+/**
+ * Returns errors in schema order, stopping soon after maxFieldErrors. The schema must be
+ * structural.
+ */
 export function defaultErrors(schema: SchemaNode, path: string): FieldError[] {
   const found: Found = { errors: [], steps: new MatchSteps() };
   const node = { ...schema, 'x-kubernetes-embedded-resource': true };
@@ -20,7 +28,7 @@ export function defaultErrors(schema: SchemaNode, path: string): FieldError[] {
 
 interface Found {
   readonly errors: FieldError[];
-  /** All defaults have as many as one object. */
+  /** All defaults share the budget of one object. */
   readonly steps: MatchSteps;
 }
 
@@ -28,11 +36,11 @@ const isOver = ({ errors, steps }: Found): boolean =>
   errors.length > violationsMax || steps.left < 0;
 
 interface Place extends SchemaPart {
-  /** Inside apiVersion, kind or metadata of a resource: the way from the resource to here. */
+  /** The path from the enclosing resource, if this node is in its apiVersion, kind or metadata. */
   readonly within: readonly Step[] | undefined;
 }
 
-/** The name of a member; undefined: an item. */
+/** A field name, or undefined for a list item. */
 type Step = string | undefined;
 
 const ofResource: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
@@ -41,7 +49,7 @@ const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resour
 function visit(place: Place, found: Found): void {
   if (isOver(found)) return;
   const { node, path, within } = place;
-  const value = (node.default ?? null) as Json; // as: a schema is JSON
+  const value = (node.default ?? null) as Json; // Safe because a schema is JSON.
   if (value !== null) checkDefault(value, place, found);
   const { items, properties = {} } = node;
   for (const [name, member] of Object.entries(properties)) {
@@ -59,7 +67,7 @@ function visit(place: Place, found: Found): void {
     );
 }
 
-/** Nothing that lies deeper in metadata has a type. */
+/** Metadata has no typed fields below this depth. */
 const stepsMax = 6;
 const further = (way: readonly Step[], step: Step): readonly Step[] =>
   way.length > stepsMax ? way : [...way, step];
@@ -88,7 +96,7 @@ function checkDefault(written: Json, { node, path, within }: Place, found: Found
     errors.push({ ...error, field: fieldOf(field, error) });
 }
 
-/** With its members in the order in which Go shows them. */
+/** Sorts keys, as Go does when it prints a map. */
 function byName(value: Json): Json {
   if (Array.isArray(value)) return value.map(byName);
   if (!isJsonObject(value)) return value;
@@ -96,7 +104,7 @@ function byName(value: Json): Json {
   return Object.fromEntries(entries.map(([name, member = null]) => [name, byName(member)]));
 }
 
-/** Of a resource that has nothing else, but for what every one needs. */
+/** Validates a minimal resource that contains only this default. */
 function metadataProblems(value: Json, within: readonly Step[]): FieldError[] {
   if (within.length > stepsMax) return [];
   const resource = within.reduceRight<Json>(
@@ -107,7 +115,7 @@ function metadataProblems(value: Json, within: readonly Step[]): FieldError[] {
   return isJsonObject(resource) ? embeddedResource({ ...named, ...resource }, '') : [];
 }
 
-/** Whether pruning would take anything away. */
+/** Returns whether pruning would remove anything. */
 function hasUnknown(value: Json, node: SchemaNode = {}): boolean {
   const keepsUnknown = node['x-kubernetes-preserve-unknown-fields'] === true;
   if (Array.isArray(value))

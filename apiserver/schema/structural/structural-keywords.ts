@@ -1,5 +1,5 @@
-// keywordErrors: whether the keywords of a definition's schema may stand where they do, next to each other. What a keyword asks of its own
-// node is in keyword-constraints.ts; here is what depends on the way to it, that metadata belongs to the server.
+// Validates the keywords in a CRD schema. It applies the per-node constraints of
+// keyword-constraints.ts and the restrictions inside server-managed metadata.
 import { violationsMax, type FieldError } from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { foreignFacts, keywordFacts, type KeywordFacts } from './keyword-constraints.js';
@@ -9,7 +9,7 @@ import { faultsBy, rowsFor, type Rule } from './constraint-table.js';
 import { sorted } from './structural.js';
 import { ruleFaults } from './cel-rule-fields.js';
 
-/** Sorted by what they say. Of more than one answer can show, some. */
+/** Returns sorted errors, stopping once there are more than a response can list. */
 export function keywordErrors(schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const part of partsOf(schema, path))
@@ -20,7 +20,7 @@ export function keywordErrors(schema: SchemaNode, path: string): FieldError[] {
   return sorted(errors);
 }
 
-/** Other checks cannot read such a schema. */
+/** Returns true if the schema uses unsupported keywords, which other checks cannot process. */
 export function hasForeignKeywords(schema: SchemaNode, path: string): boolean {
   for (const { node } of partsOf(schema, path))
     for (const _fault of faultsByKeyword(node, path, foreignFacts)) return true;
@@ -48,7 +48,7 @@ function* faultsByKeyword(
 }
 
 interface Part extends SchemaPart {
-  /** What is asked inside of a resource's metadata, kind and apiVersion; undefined: this is outside. */
+  /** The constraints inside a resource's metadata, kind and apiVersion. Undefined elsewhere. */
   readonly head: readonly Rule[] | undefined;
 }
 
@@ -63,7 +63,7 @@ const noResource = barred(
 const noDefault = (where: string): Rule =>
   barred('default', `must not be set ${where}`, (node) => (node.default ?? null) !== null);
 
-/** By the member of a resource that is the head. */
+/** Constraints by resource field: metadata, kind or apiVersion. */
 type Heads = ReadonlyMap<string, readonly Rule[]>;
 const headsWith = (rulesFor: (member: string) => readonly Rule[]): Heads =>
   new Map(['metadata', 'kind', 'apiVersion'].map((member) => [member, rulesFor(member)]));
@@ -72,7 +72,7 @@ const ofEmbedded = headsWith(() => [noResource]);
 const ofRoot = headsWith((member) => [noResource, noDefault(`in top-level ${member}`)]);
 const ofMaps = [noResource, noDefault('inside additionalProperties applying to object metadata')];
 
-/** Each node once, in no order; also below additionalProperties of branches. */
+/** Yields each node once, in no order, including additionalProperties in branches. */
 function* partsOf(schema: SchemaNode, path: string): Generator<Part> {
   const left: Part[] = [{ node: schema, path, head: undefined }];
   for (let part = left.pop(); part !== undefined; part = left.pop()) {

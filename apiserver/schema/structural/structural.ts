@@ -1,15 +1,20 @@
-// structuralErrors: whether a definition's schema alone tells what an object holds, so that the server can prune, default and merge
-// objects without trying them on allOf, anyOf, oneOf and not. The rules for single nodes are in structural-constraints.ts.
+// Checks that a CRD schema is structural, so that objects can be pruned, defaulted and merged
+// without evaluating allOf, anyOf, oneOf or not.
 import { errorCharactersMax } from '../../apimachinery/api-error.js';
 import { compareText } from '../../apimachinery/utf8-compare.js';
-import { invalid, required, violationsMax, type FieldError } from '../../apimachinery/validation/field-error.js';
+import {
+  invalid,
+  required,
+  violationsMax,
+  type FieldError,
+} from '../../apimachinery/validation/field-error.js';
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { goPattern, PatternError } from '../regex/re2.js';
 import { patternSize } from '../regex/pattern-size.js';
 import { branchesAt, placesIn, propertyPath, type SchemaPart } from './schema-path.js';
 import { rulesFor } from './structural-constraints.js';
 
-/** Sorted by what they say. Of more than one answer can show, some. */
+/** Returns sorted errors, stopping once there are more than a response can list. */
 export function structuralErrors(schema: SchemaNode, path: string): FieldError[] {
   const errors: FieldError[] = [];
   let characters = 0;
@@ -24,7 +29,7 @@ export function structuralErrors(schema: SchemaNode, path: string): FieldError[]
 
 const patternsAdvice = 'the patterns of a schema must not be so many, or so large';
 
-/** By what they say. */
+/** Sorts errors by field and message. */
 export const sorted = (errors: readonly FieldError[]): FieldError[] =>
   errors
     .map((error) => ({ error, line: `${error.field}: ${error.message}` }))
@@ -48,11 +53,11 @@ function* faults(schema: SchemaNode, path: string): Generator<FieldError | 'too 
   for (const branch of branchesAt({ node: schema, path })) yield* undeclared(branch, schema, path);
 }
 
-/** They compile in some 100 ms. */
+/** The total size of a schema's patterns, which compiles in about 100 ms. */
 const patternsSizeMax = 50_000;
 const sizeOfAnother = 2;
 
-/** What is wrong with the patterns of one schema; most stand in several places. */
+/** Checks each distinct pattern of a schema once, and tracks their total size. */
 class Patterns {
   size = 0;
   readonly #problems = new Map<string, string | undefined>();
@@ -76,7 +81,7 @@ function problemOf(text: string): string | undefined {
   }
 }
 
-/** Where a branch of the root speaks of what is not there outside of it. */
+/** Reports fields that a root branch mentions but that are not declared outside it. */
 function* undeclared(
   branch: SchemaPart,
   outer: SchemaNode | undefined,

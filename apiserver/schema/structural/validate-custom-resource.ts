@@ -1,5 +1,4 @@
-// What a custom resource must satisfy beyond its shape: its schema's values (apiserver/schema/structural/value-validation/validate.ts), lists without repeats,
-// proper metadata in the resources it embeds.
+// Validates a custom resource: schema constraints, list uniqueness and embedded resource metadata.
 import {
   duplicate,
   invalid,
@@ -22,11 +21,11 @@ import { decodeProblem } from '../decode-error.js';
 import { identityOf } from '../unique-items.js';
 import { checkValue } from './value-validation/validate.js';
 
-/** All violations, up to some more than violationsMax. `path` is '' for a whole object. */
+/** Returns all errors, stopping soon after maxFieldErrors. `path` is '' for a whole object. */
 export function checkCustom(value: Json, schema: SchemaNode, path = '', old?: Json): FieldError[] {
   const errors = checkValue(value, schema, path, old);
   const repeated = repeatsBelow(value, schema, path);
-  // Where there were some already, the schema came to forbid them later: that holds nobody up.
+  // Ratcheting: if the old object already had duplicates, they do not block the update.
   if (repeated.length > 0 && (old === undefined || repeatsBelow(old, schema, path).length === 0))
     errors.push(...repeated);
   visit(value, schema, path, (inner, node, at) => {
@@ -39,10 +38,13 @@ export function checkCustom(value: Json, schema: SchemaNode, path = '', old?: Js
 const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
 const embeds = (node: SchemaNode): boolean => node['x-kubernetes-embedded-resource'] === true;
 
-/** False ends the walk. */
+/** Returns false to stop the traversal. */
 type Look = (value: Json, node: SchemaNode, path: string) => boolean;
 
-/** Calls `look` for the value and everything below it whose schema asks for more than values; false: ended. */
+/**
+ * Visits the nodes that may contain sets, map lists or embedded resources. Returns false if
+ * stopped.
+ */
 function visit(value: Json, node: SchemaNode, path: string, look: Look): boolean {
   if (typeof value !== 'object' || value === null || !isLookedAt(node)) return true;
   if (!look(value, node, path)) return false;
@@ -63,7 +65,7 @@ function visit(value: Json, node: SchemaNode, path: string, look: Look): boolean
 
 const lookedAt = new WeakMap<SchemaNode, boolean>();
 
-/** Whether a set, a map list or an embedded resource is there or below: most schemas have few or none. */
+/** Returns whether the subtree has a set, a map list or an embedded resource. Most do not. */
 function isLookedAt(node: SchemaNode): boolean {
   const known = lookedAt.get(node);
   if (known !== undefined) return known;
@@ -90,7 +92,9 @@ function repeatsBelow(value: Json, schema: SchemaNode, path: string): FieldError
   return errors;
 }
 
-/** Items of set and map lists that occur twice; of one that occurs more often the second is told, as upstream. */
+/**
+ * Reports duplicates in set and map lists. As in upstream, only the second occurrence is reported.
+ */
 function repeatedItems(
   list: readonly Json[],
   node: SchemaNode,
@@ -103,11 +107,13 @@ function repeatedItems(
   const compared = (item: Json): Json =>
     type === 'map' && isJsonObject(item) ? pick(item, keys) : item;
   const [onlyKey] = type === 'map' && keys.size === 1 ? keys : [];
-  /** Whether an item was told that is equal: there may be 50,000, most of them with a name for their key. */
+  /**
+   * Whether each identity was reported. A list may have 50,000 items, usually keyed by one string.
+   */
   const told = new Map<string, boolean>();
   for (const [index, item] of list.entries()) {
     const name = onlyKey !== undefined && isJsonObject(item) ? item[onlyKey] : undefined;
-    // No identity begins with an apostrophe.
+    // A fast path for string keys. No other identity starts with an apostrophe.
     const identity = typeof name === 'string' ? `'${name}` : identityOf(compared(item));
     const isTold = told.get(identity);
     if (isTold === undefined) told.set(identity, false);
@@ -117,7 +123,7 @@ function repeatedItems(
   }
 }
 
-/** In the order of the keys, as errors show it; a schema may name thousands that the item does not have. */
+/** Picks an item's keys for error messages. A schema may list thousands that the item lacks. */
 function pick(object: JsonObject, keys: ReadonlySet<string>): JsonObject {
   const picked: JsonObject = {};
   const present = Object.keys(object);
@@ -132,7 +138,7 @@ export interface Embedded {
   readonly path: string;
 }
 
-/** Every resource embedded below, as it came. */
+/** Returns the embedded resources at any depth, without copying them. */
 export function embeddedResources(value: Json, node: SchemaNode): Embedded[] {
   const found: Embedded[] = [];
   visit(value, node, '', (resource, at, path) => {
@@ -142,7 +148,7 @@ export function embeddedResources(value: Json, node: SchemaNode): Embedded[] {
   return found;
 }
 
-/** Why it cannot be read: then nothing else is said of it. */
+/** Returns a decoding error, which suppresses all other errors for the resource. */
 export function embeddedProblem({ resource, path }: Embedded): FieldError | undefined {
   for (const key of ['apiVersion', 'kind'] as const) {
     const value = resource[key];
@@ -154,7 +160,7 @@ export function embeddedProblem({ resource, path }: Embedded): FieldError | unde
   return problem === undefined ? undefined : invalid(join(path, 'metadata'), metadata, problem);
 }
 
-/** What a resource has to say of itself, wherever it stands. */
+/** Validates the apiVersion, kind and metadata of an embedded resource. */
 export function embeddedResource(resource: JsonObject, path: string): FieldError[] {
   const problem = embeddedProblem({ resource, path });
   if (problem !== undefined) return [problem];
@@ -188,8 +194,9 @@ function absenceErrors(value: Json | undefined, field: string): FieldError[] {
 function metadataErrors(metadata: JsonObject, field: string): FieldError[] {
   const { name, namespace } = metadata;
   const isNamed = typeof name === 'string' && name !== '';
-  // A name is not asked for here; any will do.
-  const named = { ...metadata, name: isNamed ? name : 'fakename' } as ObjectMeta; // as: it has the types of one
+  // An embedded resource needs no name, so use a placeholder.
+  // Safe because the metadata passed the decode check.
+  const named = { ...metadata, name: isNamed ? name : 'fakename' } as ObjectMeta;
   return validateObjectMeta(named, {
     namespaced: typeof namespace === 'string' && namespace !== '',
     nameKind: 'path-segment',

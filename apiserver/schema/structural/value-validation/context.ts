@@ -1,35 +1,45 @@
-// What the checks of a custom resource's values share on their way through it: the errors so far, what the walk may still cost, and the
-// words that errors begin with. validate.ts begins a walk.
-import { invalid, violationsMax, type FieldError } from '../../../apimachinery/validation/field-error.js';
+// The state and helpers shared by custom resource value validation: errors, work budget and paths.
+import {
+  invalid,
+  violationsMax,
+  type FieldError,
+} from '../../../apimachinery/validation/field-error.js';
 import type { Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import type { MatchSteps } from '../../regex/re2.js';
 
-/** One walk. A branch of a combination collects errors of its own; all share the steps. */
+/** One validation pass. Each junctor branch collects its own errors, and all share the budget. */
 export interface Walk {
   readonly errors: FieldError[];
   readonly steps: MatchSteps;
-  /** The value was looked at before, and may be as often as a schema has branches: from now on each look costs steps. */
+  /**
+   * In a branch, every visit is charged to the budget, because a value is revisited once per
+   * branch.
+   */
   readonly isBranch: boolean;
-  /** How much has been looked at, whatever came of it: tells which branch of a combination the value is closest to. */
+  /** The number of checks run, which identifies the branch that the value matches most closely. */
   checks: number;
-  /** Values that are not as they were: nor is what is around them. */
+  /** The number of values found changed. Their ancestors are then known to be changed too. */
   changed: number;
-  /** Of a value inside the one at hand, or of the same by another schema. */
+  /** Validates a nested value, or the same value against another schema. */
   readonly check: (value: Json, node: SchemaNode, path: string, walk: Walk, old?: Json) => void;
 }
 
-/** Nothing that is found later would be told, or there is no time to find it. */
+/** Returns true once the error limit is reached or the budget is exhausted. */
 export const isOver = ({ errors, steps }: Walk): boolean =>
   errors.length >= violationsMax || steps.left < 0;
 
-/** Of each value that is looked at; of a member, whose name is looked up; and of one among many, which are nowhere near each other. */
+/**
+ * The cost of a value, of a field lookup, and of one in a large object, which has poor locality.
+ */
 const stepsOfValue = 30;
 const stepsOfMember = 10;
 const stepsOfOneOfMany = 100;
 const manyMembers = 1_000;
 const stepsOfCharacter = 3;
-/** `byte` is looked through in one go; others take texts apart, and are for short ones: thousands of addresses cost little. */
+/**
+ * Formats other than `byte` cost extra per character, except for short strings such as addresses.
+ */
 const stepsOfFormatted = 60;
 const shortText = 64;
 
@@ -55,12 +65,12 @@ export const misfit = (path: string, value: Json, detail: string): FieldError =>
 export const wrong = (path: string, value: Json, detail: string): FieldError =>
   invalid(path === '' ? '<nil>' : path, value, detail);
 
-/** Faults of a whole combination name their place in the text only. */
+/** Junctor errors have no field, and give the path only in their message. */
 export const general = (detail: string): FieldError => invalid('<nil>', '', detail);
 
 export const join = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);
 
-/** The place of an error in a value that was checked on its own, and stands in `field`. */
+/** Returns the full path of an error in a value that was validated separately at `field`. */
 export function fieldOf(field: string, { field: inner }: FieldError): string {
   if (inner === '<nil>' || inner === '') return field;
   return inner.startsWith('.') ? field + inner : `${field}.${inner}`;

@@ -1,5 +1,5 @@
-// The values of an `enum`, looked up rather than compared one by one: a list of 20,000 items may each have to be one
-// of 20,000 values. Made once for each schema.
+// Indexes each schema's `enum` as a set, because 20,000 items may each be checked against 20,000
+// values.
 import { showSupported, showValue } from '../../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
@@ -7,15 +7,15 @@ import { identityOf } from '../../unique-items.js';
 
 export interface EnumValues {
   has(value: Json): boolean;
-  /** `"a", "b"`, for the error. */
+  /** The allowed values as listed in errors: `"a", "b"`. */
   readonly shown: string;
 }
 
 const known = new WeakMap<readonly unknown[], EnumValues>();
 
-/** Undefined: any value will do. */
+/** Returns undefined if the node has no enum. */
 export function enumOf(node: SchemaNode): EnumValues | undefined {
-  const allowed = node.enum as readonly Json[] | undefined; // as: JSON by its definition's type
+  const allowed = node.enum as readonly Json[] | undefined; // Safe because a schema is JSON.
   if (allowed === undefined || allowed.length === 0) return undefined;
   const made = known.get(allowed) ?? readEnum(allowed);
   known.set(allowed, made);
@@ -41,7 +41,10 @@ function readEnum(allowed: readonly Json[]): EnumValues {
   };
 }
 
-/** What an identity of so many characters has left for more than this value; below 0: it has another. Megabytes are not read for that. */
+/**
+ * Subtracts a lower bound of the value's size from `characters`, stopping early below 0. This
+ * rejects a huge value without serializing it.
+ */
 function roomLeft(value: Json | undefined, characters: number): number {
   if (value === undefined) return characters;
   if (typeof value === 'string') return characters - value.length;

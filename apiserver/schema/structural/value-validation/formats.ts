@@ -23,7 +23,9 @@ const uuid = (version: string, variant = '[0-9a-f]'): Check =>
 const date: Check = (text) =>
   /^\d{4}-\d\d-\d\d$/.test(text) && parseTime(`${text}T00:00:00Z`) !== undefined;
 
-/** Digits of an ISBN, without hyphens and blanks: only of what has as many as one, since a text may have a million. */
+/**
+ * Strips hyphens and spaces. Callers check the digit count first, because the input may be huge.
+ */
 const isbnDigits = (text: string): string => text.replaceAll(/[\s-]+/g, '');
 
 function isbn10(text: string): boolean {
@@ -46,7 +48,7 @@ function isbn13(text: string): boolean {
   return sum % 10 === 0;
 }
 
-/** Luhn's check. */
+/** The Luhn checksum. */
 function creditCard(text: string): boolean {
   if (!/^(?:\D*\d){13,19}\D*$/.test(text)) return false;
   const digits = text.replaceAll(/\D+/g, '');

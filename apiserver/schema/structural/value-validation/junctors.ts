@@ -1,12 +1,12 @@
-// checkCombinations: a value against the branches of anyOf, oneOf, allOf and not. Each branch is a check of its own; of those that fail,
-// the one that the value is closest to is told of.
+// Validates a value against anyOf, oneOf, allOf and not. If no branch matches, the errors of the
+// closest one are reported.
 import { quote } from '../../../apimachinery/api-error.js';
 import type { FieldError } from '../../../apimachinery/validation/field-error.js';
 import type { Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import { general, isOver, type Walk } from './context.js';
 
-/** Each branch is a check of its own, and its errors may be for nothing; a schema may have thousands for each item. */
+/** Branches and their errors are charged, because a schema may have thousands for each item. */
 const stepsOfBranch = 60;
 const stepsOfError = 150;
 
@@ -49,16 +49,18 @@ export function checkCombinations(value: Json, node: SchemaNode, path: string, w
     if (failed > 0)
       errors.push(general(`${quote(path)} must validate all the schemas (allOf)${none}`));
   }
-  const not = node['not'] as SchemaNode | undefined; // as: a schema by its definition's type
+  // Safe because the schema was decoded as JSONSchemaProps.
+  const not = node['not'] as SchemaNode | undefined;
   if (not !== undefined && walkBranch(value, not, path, walk).errors.length === 0)
     errors.push(general(`${quote(path)} must not validate the schema (not)`));
 }
 
 const noBranches: readonly SchemaNode[] = [];
 const branches = (node: SchemaNode, keyword: 'allOf' | 'anyOf' | 'oneOf'): readonly SchemaNode[] =>
-  (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches; // as above
+  // Safe because the schema was decoded as JSONSchemaProps.
+  (node[keyword] as readonly SchemaNode[] | undefined) ?? noBranches;
 
-/** How many branches fit, and the failures of the one that was followed furthest. */
+/** Returns the number of matching branches and the errors of the closest one. */
 function tryBranches(
   value: Json,
   nodes: readonly SchemaNode[],

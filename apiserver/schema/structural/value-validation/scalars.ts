@@ -1,6 +1,10 @@
-// Texts, numbers and choices of a custom resource against what its schema says of them.
+// Validates the strings, numbers and enums of a custom resource against its schema.
 import { quote } from '../../../apimachinery/api-error.js';
-import { showValue, tooLong, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import {
+  showValue,
+  tooLong,
+  type FieldError,
+} from '../../../apimachinery/validation/field-error.js';
 import type { Json } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
 import { enumOf } from './enums.js';
@@ -18,7 +22,7 @@ export function checkText(value: string, node: SchemaNode, path: string, walk: W
   errors.push(misfit(path, value, `${path} in body must be of type ${format}: ${quote(value)}`));
 }
 
-/** The first of the three that is broken. */
+/** Returns the first violation of maxLength, minLength or pattern. */
 function textProblem(
   value: string,
   node: SchemaNode,
@@ -37,7 +41,9 @@ function textProblem(
     : wrong(path, value, `${path} in body should match '${expected}'`);
 }
 
-/** The pattern that is missed. Definitions stored by older builds may have some that Go does not read. */
+/**
+ * Returns the pattern if it does not match. CRDs from older builds may have patterns Go rejects.
+ */
 function mismatch(value: string, pattern: string, steps: MatchSteps): string | undefined {
   try {
     return goPattern(pattern).matches(value, steps) === false ? pattern : undefined;

@@ -1,8 +1,12 @@
-// checkValue: a custom resource against its definition's schema, walked as it stands: a schema of thousands of lines
-// costs nothing until a value reaches it. Order and words are kube-openapi's validator and apiextensions' field errors,
-// e.g. `spec.replicas: Invalid value: "string": spec.replicas in body must be of type integer: "string"`.
+// Validates a custom resource by interpreting its CRD schema, so unused parts of a large schema
+// cost nothing. The order and wording of errors follow kube-openapi and apiextensions.
 import { quote } from '../../../apimachinery/api-error.js';
-import { required, tooMany, violationsMax, type FieldError } from '../../../apimachinery/validation/field-error.js';
+import {
+  required,
+  tooMany,
+  violationsMax,
+  type FieldError,
+} from '../../../apimachinery/validation/field-error.js';
 import { equalJson } from '../../../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
@@ -23,9 +27,9 @@ import { MatchSteps } from '../../regex/re2.js';
 import { isUnchanged, itemsByKeys } from '../list-map-keys.js';
 
 /**
- * `path` is the value's own, '' for a whole object. `metadata` of a whole object is the server's matter. Ends soon after
- * violationsMax errors, or when the value has cost all it may. What is as it was in `old` may break the schema, which became
- * stricter since. `steps`: where several values share them.
+ * Validates the value at `path`, which is '' for a whole object. Stops soon after maxFieldErrors
+ * errors or when the budget is exhausted. Values that are unchanged from `old` are ratcheted. Pass
+ * `steps` to share one budget between several values.
  */
 export function checkValue(
   value: Json,
@@ -41,7 +45,7 @@ export function checkValue(
   return errors;
 }
 
-/** Upstream's words, where only CEL rules have a budget. */
+/** Upstream's message, although upstream only has a budget for CEL rules. */
 const outOfSteps =
   'validation failed due to running out of cost budget, no further validation rules will be run';
 
@@ -69,7 +73,7 @@ function checkChanged(value: Json, node: SchemaNode, path: string, walk: Walk, o
   if (isJsonObject(value)) checkMembers(value, node, path, walk, old);
 }
 
-/** As many as upstream's validator counts, of what each value is asked beside its type and its format. */
+/** Counts checks as upstream's validator does. */
 function checksOf(value: Json, { type, format }: SchemaNode): number {
   if (value === null) return 0;
   const ofType = type === undefined && format === undefined ? 0 : 1;
@@ -77,7 +81,7 @@ function checksOf(value: Json, { type, format }: SchemaNode): number {
   return (typeof value === 'boolean' ? 4 : 5) + ofType + ofFormat;
 }
 
-/** Of another type it may break other demands, too, and is told of them. */
+/** A type mismatch does not suppress the value's other errors. */
 function checkType(value: Json, node: SchemaNode, path: string, { errors }: Walk): void {
   const types = typesOf(node);
   if (types.length === 0 || (value === null && node['nullable'] === true)) return;
@@ -128,7 +132,7 @@ function checkItems(
     errors.push(tooMany(path, list.length, maxItems));
 }
 
-/** Of the version that is asked for, not of the object: what they were says nothing. */
+/** These fields depend on the requested version, so they are never ratcheted. */
 const isOfVersion: ReadonlySet<string> = new Set(['apiVersion', 'kind']);
 
 function checkMembers(
