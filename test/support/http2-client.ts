@@ -32,8 +32,8 @@ export class Http2Client {
     return stream;
   }
 
-  async ask(path: string, ask: Ask = {}): Promise<Answer> {
-    const stream = this.begin(path, ask);
+  async ask(path: string, init: Ask = {}): Promise<Answer> {
+    const stream = this.begin(path, init);
     const chunks: Buffer[] = [];
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     // Safe because the `response` event passes the headers first.

@@ -61,20 +61,20 @@ export class TestServer {
     return new TestServer(server, folder, server.kubeconfigs.ofAdmin());
   }
 
-  options(path: string, ask: Ask = {}): RequestOptions {
+  options(path: string, init: Ask = {}): RequestOptions {
     return {
-      agent: ask.agent ?? (ask.asAdmin === false ? this.nobody : this.admin),
+      agent: init.agent ?? (init.asAdmin === false ? this.nobody : this.admin),
       host: '127.0.0.1',
       port: this.port,
       path,
-      method: ask.method ?? 'GET',
-      headers: ask.headers ?? {},
+      method: init.method ?? 'GET',
+      headers: init.headers ?? {},
     };
   }
 
-  ask(path: string, ask: Ask = {}): Promise<Answer> {
+  ask(path: string, init: Ask = {}): Promise<Answer> {
     return new Promise((resolve, reject) => {
-      const sent = request(this.options(path, ask), (response) => {
+      const sent = request(this.options(path, init), (response) => {
         const chunks: Buffer[] = [];
         response.on('data', (chunk: Buffer) => chunks.push(chunk));
         response.once('error', reject);
@@ -94,7 +94,7 @@ export class TestServer {
         });
       });
       sent.once('error', reject);
-      sent.end(ask.body);
+      sent.end(init.body);
     });
   }
 
