@@ -1,5 +1,6 @@
-// The crash loop: a child writes, is killed with SIGKILL after a random number of acknowledgements, and the data
-// folder is opened and compared with what was acknowledged. Used by crash.long.test (few rounds) and `npm run stress`.
+// The crash test loop: a child process writes and is killed with SIGKILL after a number of
+// acknowledgements, then its data directory is compared with what was acknowledged. Used by
+// crash.long.test.ts (a few rounds) and `npm run stress`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -7,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { openMember, prefixEnd } from '../../store/index.js';
 
 export interface Acknowledged {
-  /** key -> last acknowledged value */
+  /** The last acknowledged value of each key. */
   readonly values: Map<string, number>;
   revision: number;
   kills: number;
@@ -17,7 +18,10 @@ const writer = fileURLToPath(new URL('../support/crash-writer.js', import.meta.u
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const text = (value: Uint8Array): string => Buffer.from(value).toString().trimEnd();
 
-/** One life and death of the writer. Resolves when the child is gone and every line it wrote is read. */
+/**
+ * Starts the writer and kills it after `killAfter` acknowledgements. Resolves once it has exited
+ * and all its output has been read.
+ */
 export async function killWriter(
   dataDir: string,
   seen: Acknowledged,
@@ -37,15 +41,15 @@ export async function killWriter(
     if (++lines === killAfter) child.kill('SIGKILL');
   });
   const [[, signal]] = await Promise.all([
-    // as: node types the exit event's arguments only by its documentation
+    // Safe because Node.js documents these arguments of the exit event.
     once(child, 'exit') as Promise<[number | null, string | null]>,
     once(reader, 'close'),
   ]);
-  if (signal !== 'SIGKILL') throw new Error(`the writer ended by itself (${String(signal)})`);
+  if (signal !== 'SIGKILL') throw new Error(`the writer exited unexpectedly (${String(signal)})`);
   seen.kills++;
 }
 
-/** What the data folder lacks or holds torn, in words; empty = nothing lost. */
+/** Describes each lost write and torn transaction in the data directory. */
 export async function findLosses(dataDir: string, seen: Acknowledged): Promise<string[]> {
   const losses: string[] = [];
   const store = await openMember({ dataDir, onFatal: (error) => losses.push(String(error)) });

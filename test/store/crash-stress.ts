@@ -1,5 +1,5 @@
-// npm run stress: the crash loop, long. ROUNDS kills (default 60) of one data folder; a loss ends it with the seed of
-// the kill points and the folder kept.
+// `npm run stress` runs the crash loop for ROUNDS kills (default 60) on one data directory. On data
+// loss it prints the seed, keeps the directory and exits.
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ const seed = Number(process.env['SEED'] ?? process.pid);
 const dataDir = fs.mkdtempSync(join(tmpdir(), 'frontdesk-stress-'));
 const seen: Acknowledged = { values: new Map(), revision: 0, kills: 0 };
 
-/** mulberry32: small, good enough to spread kill points, the same for the same seed. */
+/** State of a mulberry32 generator, which picks reproducible kill points. */
 let state = seed;
 function random(): number {
   state = (state + 0x6d2b79f5) | 0;
@@ -20,7 +20,7 @@ function random(): number {
 }
 
 for (let round = 1; round <= rounds; round++) {
-  // Spread over the orders of magnitude: right after the start as well as deep into a run.
+  // Log-uniform, so that kills occur both just after startup and deep into a run.
   const killAfter = Math.ceil(10 ** (random() * 3.5));
   await killWriter(dataDir, seen, killAfter);
   const losses = await findLosses(dataDir, seen);

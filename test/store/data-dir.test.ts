@@ -12,7 +12,7 @@ import { lockFolder } from '../../store/data-dir-lock.js';
 
 const holderPath = fileURLToPath(new URL('../support/lock-holder.js', import.meta.url));
 
-describe('the lock of a data folder', () => {
+describe('the data directory lock', () => {
   let folder: string;
   beforeEach(() => {
     folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-lock-'));
@@ -21,7 +21,7 @@ describe('the lock of a data folder', () => {
     fs.rmSync(folder, { recursive: true, force: true });
   });
 
-  /** And the end of each. */
+  /** Maps each lock holder to a promise for its exit. */
   const holders = new Map<ChildProcess, Promise<unknown>>();
   afterEach(async () => {
     for (const holder of holders.keys()) await end(holder);
@@ -33,7 +33,7 @@ describe('the lock of a data folder', () => {
     await holders.get(holder);
   };
 
-  /** A process that takes the lock and keeps it, and the line it says. */
+  /** Spawns a process that takes and holds the lock, and returns it with its first output line. */
   const hold = async (
     command: string = process.execPath,
     ...before: readonly string[]
@@ -45,7 +45,7 @@ describe('the lock of a data folder', () => {
     return { child, says };
   };
 
-  it('is refused to a second holder, naming the process that has it', async () => {
+  it('is denied to a second caller, with an error that names the holder', async () => {
     const unlock = await lockDataFolder(folder);
     await expect(lockDataFolder(folder)).rejects.toThrow(
       `in use by process ${process.pid} on ${hostname()}`,
@@ -55,7 +55,7 @@ describe('the lock of a data folder', () => {
     expect(fs.readdirSync(folder)).toEqual([]);
   });
 
-  it('ends with a process that is killed', async () => {
+  it('is released when its holder is killed', async () => {
     const { child, says } = await hold();
     expect(says).toBe('locked');
     await expect(lockDataFolder(folder)).rejects.toThrow(`in use by process ${child.pid ?? 0} `);
@@ -66,17 +66,14 @@ describe('the lock of a data folder', () => {
 
   const apart = ['unshare', '--pid', '--fork', '--kill-child', '--mount-proc'] as const;
   const canBeApart = spawnSync(apart[0], [...apart.slice(1), 'true']).status === 0;
-  const [run, needs] = canBeApart ? [it, ''] : [it.skip, 'NOT RUN, needs the right to unshare: '];
-  run(
-    `${needs}holds between processes that do not see each other, as in two containers`,
-    async () => {
-      expect(await hold(...apart, process.execPath)).toMatchObject({ says: 'locked' });
-      expect((await hold(...apart, process.execPath)).says).toMatch(/in use by process 1 on /);
-      await expect(lockDataFolder(folder)).rejects.toThrow(/in use by process 1 on /);
-    },
-  );
+  const [run, needs] = canBeApart ? [it, ''] : [it.skip, 'NOT RUN, needs permission to unshare: '];
+  run(`${needs}is exclusive across PID namespaces, as between two containers`, async () => {
+    expect(await hold(...apart, process.execPath)).toMatchObject({ says: 'locked' });
+    expect((await hold(...apart, process.execPath)).says).toMatch(/in use by process 1 on /);
+    await expect(lockDataFolder(folder)).rejects.toThrow(/in use by process 1 on /);
+  });
 
-  it('goes to exactly one of many who want it at once, whatever the dead have left', async () => {
+  it('is granted to exactly one of many concurrent callers, even with a stale lock present', async () => {
     for (let round = 0; round < 20; round++) {
       if (round % 10 === 0) await end((await hold()).child);
       const tries = Array.from({ length: 25 }, () => lockDataFolder(folder));
@@ -90,21 +87,21 @@ describe('the lock of a data folder', () => {
     expect(fs.readdirSync(folder)).toEqual([]);
   });
 
-  it('is not taken from one who listens and has no room for another connection', async () => {
+  it('is not taken from a holder that listens but drops connections', async () => {
     const full = createServer((socket) => socket.destroy());
     await once(full.listen(join(folder, `lock-${'0'.repeat(16)}`)), 'listening');
     await expect(lockDataFolder(folder)).rejects.toThrow('in use by another process');
     full.close();
   });
 
-  it('is taken in a folder whose path is longer than that of a socket may be', async () => {
+  it('works in a directory whose path exceeds the Unix socket path limit', async () => {
     const long = join(folder, 'x'.repeat(200), 'data');
     const unlock = await lockDataFolder(long);
     await expect(lockDataFolder(long)).rejects.toThrow('in use by');
     unlock();
   });
 
-  it('is taken where the file system knows no sockets', async () => {
+  it('works on a file system that does not support sockets', async () => {
     const lock = await lockFolder('/proc/self');
     expect(await lockFolder('/proc/self')).toMatchObject({
       owner: expect.stringMatching(/process/),
@@ -113,19 +110,19 @@ describe('the lock of a data folder', () => {
     if ('release' in lock) lock.release();
   });
 
-  it('is not taken from a server of an earlier build, but from what one left', async () => {
+  it('respects the lock file of an earlier version unless it is stale', async () => {
     const stat = fs.readFileSync(`/proc/${process.ppid}/stat`, 'utf8');
     const started = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
     const path = join(folder, 'lock');
     fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started }));
     await expect(lockDataFolder(folder)).rejects.toThrow(`in use by process ${process.ppid}`);
-    // The id now belongs to somebody else.
+    // Simulate PID reuse.
     fs.writeFileSync(path, JSON.stringify({ pid: process.ppid, started: '1' }));
     (await lockDataFolder(folder))();
     expect(fs.readdirSync(folder)).toEqual([]);
   });
 
-  it('is not given for a folder that cannot be made', async () => {
+  it('fails if the directory cannot be created', async () => {
     const file = join(folder, 'file');
     fs.writeFileSync(file, '');
     await expect(lockDataFolder(join(file, 'data'))).rejects.toThrow(
@@ -136,16 +133,16 @@ describe('the lock of a data folder', () => {
     );
   });
 
-  it('is not given for a folder in a file system without room for it', async () => {
-    // Node's recursive mkdir never returns from this one.
+  it('fails on a file system that does not allow new directories', async () => {
+    // Node's recursive mkdir hangs on these paths.
     for (const path of ['/proc/frontdesk', '/proc/frontdesk/data']) {
       await expect(lockDataFolder(path)).rejects.toThrow(/is not writable: E/);
     }
   });
 });
 
-describe('makeFolder', () => {
-  it('makes what is missing on the way, for its owner only, and is content with what exists', () => {
+describe('directory creation', () => {
+  it('creates missing parents with mode 0700 and is idempotent', () => {
     const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-folder-'));
     const path = join(folder, 'a', 'b', 'c');
     makeFolder(path);

@@ -16,8 +16,8 @@ function watched(): { clock: ManualClock; obstacles: Obstacles; told: string[] }
 }
 const isKubectl = (agent: string): boolean => agent.startsWith('kubectl');
 
-describe('a gate', () => {
-  it('holds the next write of the chosen client, and only that one', async () => {
+describe('a breakpoint', () => {
+  it('holds only the next write of the selected client', async () => {
     const { obstacles, told } = watched();
     obstacles.arm('transaction', isKubectl);
     for (const [id, agent] of [
@@ -36,7 +36,7 @@ describe('a gate', () => {
     expect(obstacles.armed).toEqual([]);
   });
 
-  it('before the disk keeps what waits in the queue until it is let go', () => {
+  it('before the disk keeps the write queued until it is released', () => {
     const { obstacles } = watched();
     obstacles.arm('disk', isKubectl);
     obstacles.meet('one', 'kubectl/v1');
@@ -47,7 +47,7 @@ describe('a gate', () => {
     expect(obstacles.staysQueued('one')).toBe(false);
   });
 
-  it('opens by itself after some minutes', async () => {
+  it('releases the write automatically after the maximum hold time', async () => {
     const { clock, obstacles, told } = watched();
     obstacles.arm('admission', isKubectl);
     obstacles.meet('one', 'kubectl/v1');
@@ -57,7 +57,7 @@ describe('a gate', () => {
     expect(told).toHaveLength(2);
   });
 
-  it('lets go of a write whose client has left: it is not carried out', async () => {
+  it('rejects a held write whose client has disconnected', async () => {
     const { obstacles } = watched();
     obstacles.arm('admission', isKubectl);
     obstacles.meet('one', 'kubectl/v1');
@@ -66,7 +66,7 @@ describe('a gate', () => {
     await expect(held).rejects.toMatchObject({ code: 'stopped' });
   });
 
-  it('can be opened before anybody came', () => {
+  it('can be disarmed before any write arrives', () => {
     const { obstacles } = watched();
     obstacles.arm('admission', isKubectl);
     obstacles.disarm('admission');
@@ -75,8 +75,8 @@ describe('a gate', () => {
   });
 });
 
-describe('deadlines', () => {
-  it('stand still while something is held, here or elsewhere, and go on from there', () => {
+describe('request deadlines', () => {
+  it('are paused while a write is held on this or another member, then resume', () => {
     const { clock, obstacles } = watched();
     const { patience } = obstacles;
     clock.advance(10);
@@ -91,7 +91,7 @@ describe('deadlines', () => {
     expect(patience.monotonic()).toBe(15);
   });
 
-  it('go on after some minutes when nobody says that a hold elsewhere is over', () => {
+  it('resume after the maximum hold time if a remote hold is never released', () => {
     const { clock, obstacles } = watched();
     obstacles.isPatient = true;
     clock.advance(holdMsMax + 5);

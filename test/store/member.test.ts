@@ -7,7 +7,7 @@ import { openMember, type Member, type MemberOptions } from '../../store/index.j
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-describe('a member on disk', () => {
+describe('a durable member', () => {
   let dataDir: string;
   let open: Member[] = [];
   beforeEach(() => {
@@ -47,7 +47,7 @@ describe('a member on disk', () => {
     });
   });
 
-  it('has after a restart what it had, at the same revision', async () => {
+  it('has the same data and revision after a restart', async () => {
     const first = await start();
     for (let i = 0; i < 50; i++) await put(first, `key ${i}`);
     const before = await first.store.range({ key: bytes('key'), end: bytes('kez') });
@@ -57,7 +57,7 @@ describe('a member on disk', () => {
     expect((await put(second, 'next')).revision).toBe(before.revision + 1);
   });
 
-  it('keeps leases and what is attached to them over a restart', async () => {
+  it('preserves leases and their keys across a restart', async () => {
     const first = await start();
     const lease = await first.store.grantLease(1000);
     await first.store.txn({
@@ -71,12 +71,12 @@ describe('a member on disk', () => {
     expect((await second.store.range({ key: bytes('leased') })).count).toBe(0);
   });
 
-  it('refuses a folder another member holds', async () => {
+  it('rejects a data directory that another member has locked', async () => {
     await start();
     await expect(start()).rejects.toThrow(/in use by process/);
   });
 
-  it('refuses tables whose log is gone', async () => {
+  it('fails to open a backend whose WAL is missing', async () => {
     const first = await start();
     await put(first, 'a');
     await first.close();
@@ -84,13 +84,13 @@ describe('a member on disk', () => {
     await expect(start()).rejects.toThrow(/log files are missing/);
   });
 
-  it('puts writes that arrive together into few log entries, each with its own revision', async () => {
+  it('assigns each concurrent write its own revision', async () => {
     const member = await start();
     const results = await Promise.all(Array.from({ length: 200 }, (_, i) => put(member, `k${i}`)));
     expect(new Set(results.map((result) => result.revision)).size).toBe(200);
   });
 
-  it('refuses a request over the limit with its name, and takes the next one', async () => {
+  it('rejects an oversized request and accepts the next one', async () => {
     const member = await start();
     await expect(put(member, 'big', 'x'.repeat(1.6 * 2 ** 20))).rejects.toMatchObject({
       code: 'request-too-large',
@@ -98,7 +98,7 @@ describe('a member on disk', () => {
     expect((await put(member, 'small')).revision).toBe(2);
   });
 
-  it('raises the NOSPACE alarm at the quota: puts are refused, deletes are not, disarming lifts it', async () => {
+  it('raises NOSPACE at the quota, rejecting puts but not deletes until it is disarmed', async () => {
     const member = await start({ quotaBytes: 20_000 });
     const fill = async (): Promise<void> => {
       for (let i = 0; i < 100; i++) await put(member, `fill ${i}`, 'x'.repeat(1000));
@@ -114,7 +114,7 @@ describe('a member on disk', () => {
     expect((await member.store.status()).alarms).toEqual([]);
   });
 
-  it('lifts the NOSPACE alarm with the first write that has room again', async () => {
+  it('clears NOSPACE on the first write that fits the quota again', async () => {
     const full = await start({ quotaBytes: 20_000 });
     const fill = async (): Promise<void> => {
       for (let i = 0; i < 100; i++) await put(full, `fill ${i}`, 'x'.repeat(1000));
@@ -130,21 +130,21 @@ describe('a member on disk', () => {
     expect((await roomy.store.status()).alarms).toEqual([]);
   });
 
-  it('compacts by itself as the policy says', async () => {
+  it('compacts automatically according to the policy', async () => {
     const clock = new ManualClock();
     const autoCompaction = { mode: 'revision' as const, retentionRevisions: 10 };
     const starting = start({ clock, autoCompaction });
     const member = await starting;
     for (let i = 0; i < 30; i++) await put(member, 'a');
     clock.advance(5 * 60_000);
-    // The compaction goes through the log ahead of this write.
+    // The compaction precedes this write in the log.
     const { revision } = await put(member, 'b');
     const old = { key: bytes('a'), revision: revision - 20 };
     await expect(member.store.range(old)).rejects.toMatchObject({ code: 'compacted' });
     expect((await member.store.range({ key: bytes('a'), revision: revision - 5 })).count).toBe(1);
   });
 
-  it('answers what is under way with "stopped" when it closes', async () => {
+  it('rejects requests with "stopped" after it closes', async () => {
     const member = await start();
     await member.close();
     await expect(put(member, 'late')).rejects.toMatchObject({ code: 'stopped' });

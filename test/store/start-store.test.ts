@@ -3,14 +3,14 @@ import { startStore, type StoreOptions } from '../../store/start-store.js';
 import { putOp, range, rangeOp, txnOf } from '../contracts/operations.js';
 import { post } from './etcd-server/running-api.js';
 
-it('a store tells clients that ask for its members where it is, and nothing about other ports', async () => {
+it('a store advertises only its actual client URL in the member list', async () => {
   const store = await startStore();
   const { body } = await post(store.url, '/v3/cluster/member/list', {});
   expect(body['members']).toMatchObject([{ name: 'default', clientURLs: [store.url] }]);
   await store.stop();
 });
 
-it('a stopped store says so, whatever it is asked', async () => {
+it('a stopped store rejects every request with "stopped"', async () => {
   const store = await startStore({ listenClientUrls: [] });
   const { id } = await store.kv.grantLease(60);
   await store.stop();
@@ -26,7 +26,7 @@ it('a stopped store says so, whatever it is asked', async () => {
   expect(store.kv.currentRevision).toBeUndefined();
 });
 
-it('a store says what it takes, also in JavaScript', async () => {
+it('a store validates argument types at run time', async () => {
   const start = (options: object) => startStore(options);
   await expect(start({ listenClientUrls: 'http://127.0.0.1:0' })).rejects.toThrow(
     "invalid value 'http://127.0.0.1:0' for listenClientUrls: expected an array of strings",
@@ -34,7 +34,8 @@ it('a store says what it takes, also in JavaScript', async () => {
   await expect(start({ dataDir: 5 })).rejects.toThrow('for dataDir: expected a string');
   const store = await start({ listenClientUrls: [] });
   const { range: read, txn } = store.kv;
-  const text = (key: string) => key as unknown as Uint8Array; // as: JavaScript takes anything
+  // Simulates an untyped JavaScript caller.
+  const text = (key: string) => key as unknown as Uint8Array;
   const message = "invalid value 'a' for key: expected a Uint8Array";
   await expect(read({ key: text('a') })).rejects.toThrow(message);
   const put = { type: 'put', key: text('a'), value: text('b') } as const;
@@ -43,9 +44,10 @@ it('a store says what it takes, also in JavaScript', async () => {
   await store.stop();
 });
 
-it('a store refuses an option that there is not: a folder misspelled would be none', async () => {
+it('a store rejects unknown options, so that a misspelled dataDir is not ignored', async () => {
   const mistyped = { datadir: 'data' };
-  await expect(startStore(mistyped as StoreOptions)).rejects.toThrow('unknown option: datadir'); // as: JavaScript takes anything
+  // The cast simulates an untyped JavaScript caller.
+  await expect(startStore(mistyped as StoreOptions)).rejects.toThrow('unknown option: datadir');
 });
 
 const comparing = (fields: object) =>

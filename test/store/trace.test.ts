@@ -5,7 +5,7 @@ import { fastClock, TestNodes } from './member/test-nodes.js';
 const nodes = new TestNodes();
 afterAll(() => nodes.close());
 
-it('builds nothing while nobody listens', () => {
+it('Trace records nothing while it has no listener', () => {
   const trace = new Trace(fastClock);
   expect(trace.mark).toBeUndefined();
   const heard: Marked[] = [];
@@ -16,7 +16,7 @@ it('builds nothing while nobody listens', () => {
   expect(trace.mark).toBeUndefined();
 });
 
-describe('of a cluster of three', () => {
+describe('tracing in a three-member cluster', () => {
   const names = ['a', 'b', 'c'];
   const traces = new Map(names.map((name) => [name, new Trace(fastClock)]));
   let members: readonly Member[] = [];
@@ -29,7 +29,7 @@ describe('of a cluster of three', () => {
     );
   });
 
-  /** The way of a write through `member`, until its entry was seen on so many disks. */
+  /** Traces a write through `member` until `disks` members have persisted its entry. */
   async function follow(member: Member, id: string, disks: number): Promise<readonly Marked[]> {
     const trace = traces.get(member.name)!;
     const marks: Marked[] = [];
@@ -44,7 +44,7 @@ describe('of a cluster of three', () => {
     return journeyOf(id, marks);
   }
 
-  it('a leader tells how a write comes to the disks of all', async () => {
+  it('the leader traces a write until every member has persisted it', async () => {
     const journey = await follow(
       members.find(({ isLeader }) => isLeader)!,
       'apply-1',
@@ -59,7 +59,7 @@ describe('of a cluster of three', () => {
     ]);
   });
 
-  it('a follower tells the same of its own disk', async () => {
+  it('a follower traces the same stages and its own save', async () => {
     const journey = await follow(
       members.find(({ isLeader }) => !isLeader)!,
       'apply-2',

@@ -75,7 +75,7 @@ const onFatal = (error: unknown) => {
     await reopened.close();
   });
 
-  it("a leader's snapshot replaces tables that are still open", async () => {
+  it("a leader's snapshot replaces a backend that is still open", async () => {
     const home = lmdbTablesHome(dir);
     let current = await home.open();
     for (const [index, key] of ['a', 'b', 'c'].entries()) {

@@ -15,7 +15,7 @@ const names = (members: readonly MemberInfo[]): string =>
     .sort()
     .join(' ');
 
-/** In words, as a log would have it. */
+/** Formats an event as a short string. */
 function wordsOf(event: ClusterEvent): string {
   if ('unreachable' in event) return `${event.type} ${names(event.unreachable)}`;
   if ('leader' in event) return `${event.type} ${event.leader.name}`;
@@ -24,14 +24,14 @@ function wordsOf(event: ClusterEvent): string {
   return `${event.type} ${event.revision}`;
 }
 
-it('a member tells what happens to its cluster', async () => {
+it('a member reports elections, compactions, membership changes and quorum loss', async () => {
   const told: string[] = [];
   const onClusterEvent = (event: ClusterEvent): void => {
     told.push(wordsOf(event));
   };
   const isTold = async (words: string): Promise<void> => {
     await until(() => told.includes(words)).catch(() => {
-      throw new Error(`nobody said ${words}, but ${told.join(', ')}`);
+      throw new Error(`expected ${words}, got ${told.join(', ')}`);
     });
   };
   await nodes.place('a', 'b', 'c');

@@ -1,4 +1,5 @@
-// A cluster of three members as its operators see it: membership, leadership, leases and reads through any member.
+// Tests a three-member cluster as operators use it: membership, leadership, leases and reads
+// through any member.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { join } from 'node:path';
 import { openMember, type Member } from '../../../store/index.js';
@@ -6,7 +7,7 @@ import { bytes, fastClock, put, TestNodes, until, valueOf, whenNot } from './tes
 
 const code = (expected: string) => ({ code: expected });
 
-describe('three members that founded a cluster', () => {
+describe('a bootstrapped three-member cluster', () => {
   const nodes = new TestNodes();
   let founders: readonly Member[];
   beforeAll(async () => {
@@ -17,7 +18,7 @@ describe('three members that founded a cluster', () => {
     expect(nodes.failures).toEqual([]);
   });
 
-  it('know one another by id, name and URLs', async () => {
+  it('reports the same IDs, names and URLs on every member', async () => {
     const lists = await Promise.all(founders.map((member) => member.cluster.members(true)));
     const [first] = lists;
     expect(lists).toEqual([first, first, first]);
@@ -31,14 +32,14 @@ describe('three members that founded a cluster', () => {
     expect(new Set(headers.map(({ memberId }) => memberId)).size).toBe(3);
   });
 
-  it('show through any member what was written through any other', async () => {
+  it('serves through any member what was written through any other', async () => {
     for (const [i, member] of founders.entries()) {
       await put(member, `from ${i}`, `value ${i}`);
       for (const reader of founders) expect(await valueOf(reader, `from ${i}`)).toBe(`value ${i}`);
     }
   });
 
-  it('let a watch on one member see a write through another', async () => {
+  it('delivers a write through one member to a watch on another', async () => {
     const [writer, watcher] = [await nodes.leader(), await nodes.follower()];
     const stop = new AbortController();
     const watch = watcher.store
@@ -49,7 +50,7 @@ describe('three members that founded a cluster', () => {
     stop.abort();
   });
 
-  it('keep one lease alive through whichever member is asked', async () => {
+  it('renews a lease through any member', async () => {
     const lease = await founders[0]!.store.grantLease(100);
     for (const member of founders) {
       expect(await member.store.keepLeaseAlive(lease.id)).toMatchObject({ ttlSeconds: 100 });
@@ -66,14 +67,14 @@ describe('three members that founded a cluster', () => {
     }
   });
 
-  it('hash to the same number at the same revision', async () => {
+  it('has the same HashKV on every member at the same revision', async () => {
     const { revision } = await put(founders[0]!, 'hashed');
-    for (const member of founders) await valueOf(member, 'hashed'); // has applied it
+    for (const member of founders) await valueOf(member, 'hashed'); // Waits until it is applied.
     const hashes = founders.map((member) => member.maintenance.hashKv(revision));
     expect(new Set((await Promise.all(hashes)).map(({ hash }) => hash)).size).toBe(1);
   });
 
-  it('move leadership only when the leader is asked, and only to a voter', async () => {
+  it('accepts MoveLeader only on the leader and only for a voter', async () => {
     const [leader, follower] = [await nodes.leader(), await nodes.follower()];
     const ids = { leader: leader.header().memberId, follower: follower.header().memberId };
     await expect(follower.cluster.moveLeader(ids.follower)).rejects.toMatchObject(
@@ -87,7 +88,7 @@ describe('three members that founded a cluster', () => {
     await put(leader, 'moved');
   });
 
-  it('refuse to update a member to URLs that are taken or none, and update to others', async () => {
+  it("updates a member's peer URLs unless they are taken or invalid", async () => {
     const follower = await nodes.follower();
     const id = follower.header().memberId;
     const [other] = (await follower.cluster.members(true)).filter((one) => one.id !== id);
@@ -108,7 +109,7 @@ describe('three members that founded a cluster', () => {
     await put(follower, 'still there');
   });
 
-  it('say that it is done, also when it ends the way on which the leader answers', async () => {
+  it('acknowledges a member update even if it resets the connection to the leader', async () => {
     const leader = await nodes.leader();
     const { cluster } = await nodes.follower();
     const id = leader.header().memberId;
@@ -121,7 +122,7 @@ describe('three members that founded a cluster', () => {
     await cluster.updateMember(id, peerUrls);
   });
 
-  it('refuse to promote who is no learner', async () => {
+  it('rejects promoting a member that is not a learner', async () => {
     const follower = await nodes.follower();
     await expect(follower.cluster.promoteMember(follower.header().memberId)).rejects.toMatchObject(
       code('member-not-learner'),
@@ -131,7 +132,7 @@ describe('three members that founded a cluster', () => {
     );
   });
 
-  it('take a member back that restarts, whatever its flags say now', async () => {
+  it('readmits a restarted member, ignoring its new bootstrap flags', async () => {
     const name = (await nodes.follower()).name;
     const { memberId } = nodes.member(name).header();
     await nodes.stop(name);
@@ -145,7 +146,7 @@ describe('three members that founded a cluster', () => {
     expect(await valueOf(again, 'while away')).toBe('kept');
   });
 
-  it('refuse to add anybody while a member is down', async () => {
+  it('rejects adding a member while another is down', async () => {
     const name = (await nodes.follower()).name;
     await nodes.stop(name);
     const leader = await nodes.leader();
@@ -156,7 +157,7 @@ describe('three members that founded a cluster', () => {
     await nodes.start(name);
   });
 
-  it('go on without the one that is removed, which learns of it and stays out', async () => {
+  it('continues without a removed member, which is notified and cannot rejoin', async () => {
     const [asked, leaving] = [await nodes.leader(), await nodes.follower()];
     const id = leaving.header().memberId;
     const rest = await whenNot('unhealthy', () => leaving.cluster.removeMember(id));
@@ -178,7 +179,7 @@ describe('three members that founded a cluster', () => {
     expect(String(back)).toMatch(/member count is unequal/);
   });
 
-  it('go on without their leader, and say so to who removed it through another member', async () => {
+  it('acknowledges removing the leader through a follower, and elects a new leader', async () => {
     const leader = await nodes.leader();
     const id = leader.header().memberId;
     const other = await nodes.follower();

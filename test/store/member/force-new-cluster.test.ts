@@ -5,7 +5,7 @@ import { TestNodes } from './test-nodes.js';
 let nodes: TestNodes;
 afterEach(() => nodes.close());
 
-it('a survivor goes on alone with all that was acknowledged, and takes others in again', async () => {
+it('forceNewCluster keeps all acknowledged writes on a lone survivor, which can then add members', async () => {
   nodes = new TestNodes();
   await nodes.found('a', 'b', 'c');
   const follower = await nodes.follower();
@@ -20,7 +20,7 @@ it('a survivor goes on alone with all that was acknowledged, and takes others in
   expect(members.map((member) => member.name)).toEqual([name]);
   await alone.store.txn(txnOf([putOp('four')]));
 
-  // The flag may stay, or go: both find the cluster of one.
+  // A restart finds the one-member cluster with or without the flag.
   await nodes.stop(name);
   await (await nodes.start(name, { forceNewCluster: true })).store.txn(txnOf([putOp('five')]));
   await nodes.stop(name);

@@ -1,4 +1,4 @@
-// A cluster as it grows from one member, and what becomes of members that were away.
+// Tests growing a cluster from one member, and members that return after an absence.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { join } from 'node:path';
 import { Peers } from '../../../store/consensus/peers/peers.js';
@@ -16,7 +16,7 @@ describe('a cluster that grows from one member', () => {
     expect(nodes.failures).toEqual([]);
   });
 
-  it('takes in a learner, which answers little, and makes it a voter once it has caught up', async () => {
+  it('adds a learner that serves only local reads, and promotes it once it has caught up', async () => {
     const [first] = await nodes.found('a');
     await nodes.place('b');
     await put(first!, 'key', 'from before');
@@ -59,7 +59,7 @@ describe('a cluster that grows from one member', () => {
     expect(await cluster.members(true)).toMatchObject([{ isLearner: false }, { isLearner: false }]);
   }, 30_000);
 
-  it('adds voters one by one, and nobody while one has not started', async () => {
+  it('adds voters one at a time, and none while an added voter has not started', async () => {
     const [first] = await nodes.found('a');
     await nodes.place('b', 'c');
     const { cluster } = first!;
@@ -81,7 +81,7 @@ describe('a cluster that grows from one member', () => {
     });
     await put(third, 'from the third');
     expect(await valueOf(first!, 'from the third')).toBe('v');
-    // A leader that is removed hands over, then stops.
+    // A removed leader transfers leadership, then stops.
     const leader = await nodes.leader();
     const id = leader.header().memberId;
     await whenNot('unhealthy', () => third.cluster.removeMember(id));
@@ -91,7 +91,7 @@ describe('a cluster that grows from one member', () => {
     await put(await nodes.leader(), 'after');
   }, 30_000);
 
-  it('keeps out who lost its data and says it founds the cluster anew', async () => {
+  it('rejects a member that lost its data and tries to bootstrap again', async () => {
     await nodes.found('a', 'b', 'c');
     await nodes.stop('c');
     const initialCluster = nodes.cluster('a', 'b', 'c');
@@ -100,14 +100,14 @@ describe('a cluster that grows from one member', () => {
     ).rejects.toThrow(/has already been bootstrapped/);
   }, 30_000);
 
-  it('begins again when it was stopped before the cluster had told it anything', async () => {
+  it('lets a member join again if it was stopped before receiving any state', async () => {
     const [first] = await nodes.found('a');
     await nodes.place('b');
     await put(first!, 'key');
     await first!.cluster.addMember([nodes.urlOf('b')], true);
     const initialCluster = nodes.cluster('a', 'b');
     const stop = new AbortController();
-    // It can ask, but nobody reaches it.
+    // This transport can dial out, but the other member cannot reach it.
     const deaf = new Peers({
       listenUrls: ['http://127.0.0.1:0'],
       clock: fastClock,
@@ -123,7 +123,7 @@ describe('a cluster that grows from one member', () => {
     await until(() => deaf.urls.length > 0);
     stop.abort();
     await expect(joining).rejects.toMatchObject(code('stopped'));
-    // Alone it would wait for ever, so it asks first, and says when nobody answers.
+    // Alone it would wait forever, so it first contacts its peers and fails if none responds.
     const nowhere = new Map([...initialCluster, ['a', ['http://127.0.0.1:1']]]);
     await expect(nodes.start('b', { initialCluster: nowhere })).rejects.toThrow(/cannot fetch/);
     const learner = await nodes.start('b', { initialCluster });
@@ -131,7 +131,7 @@ describe('a cluster that grows from one member', () => {
     expect(await valueOf(learner, 'key', false)).toBe('v');
   }, 30_000);
 
-  it('tells a member that it was removed while it was away', async () => {
+  it('notifies a member that was removed while it was down', async () => {
     await nodes.found('a', 'b', 'c');
     const gone = await nodes.follower();
     await nodes.stop(gone.name);
@@ -141,7 +141,7 @@ describe('a cluster that grows from one member', () => {
     await back.removed;
   }, 30_000);
 
-  it('answers from local state alone when its quorum is gone, and says that it has no leader', async () => {
+  it('serves only serializable reads without a quorum, and reports that it has no leader', async () => {
     await nodes.found('a', 'b', 'c');
     await put(nodes.member('a'), 'key');
     expect(await valueOf(nodes.member('a'), 'key')).toBe('v');
@@ -163,7 +163,7 @@ describe('a cluster that grows from one member', () => {
     await expect(left.cluster.removeMember(1n)).rejects.toMatchObject(code('timeout'));
   }, 30_000);
 
-  it('lets only root change who is in, once there are users', async () => {
+  it('restricts membership changes and maintenance to root when auth is enabled', async () => {
     const [first] = await nodes.found('a');
     const { auth, cluster } = first!;
     await auth.addUser('root', 'secret', undefined);
@@ -193,7 +193,7 @@ describe('a cluster that grows from one member', () => {
     await cluster.moveLeader(id, { user: 'root', authRevision: 0 });
   }, 30_000);
 
-  it('says which flag does not fit', async () => {
+  it('reports which bootstrap flag is inconsistent', async () => {
     await nodes.place('a', 'b');
     const start = (options: object): Promise<unknown> => nodes.start('a', options);
     await expect(start({ initialCluster: nodes.cluster('b') })).rejects.toThrow(
@@ -212,7 +212,7 @@ describe('a cluster that grows from one member', () => {
     await expect(start(joining)).rejects.toThrow(/cannot fetch the members/);
   });
 
-  it('stops waiting for its quorum when it is told to', async () => {
+  it('stops waiting for a quorum when startup is aborted', async () => {
     await nodes.place('a', 'b', 'c');
     const stop = new AbortController();
     const starting = nodes.start('a', {

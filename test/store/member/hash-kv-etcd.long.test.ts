@@ -1,5 +1,5 @@
-// The same history, drawn from a seed, goes into a member and into a real etcd: HashKV must give the same numbers at every
-// revision both still know. It covers the bytes of every row, so an operator may compare members of either kind.
+// Applies the same seeded history to a member and to a real etcd. HashKV must match at revisions
+// that both retain. The hash covers the stored bytes, so operators can compare the two directly.
 import { expect, it } from '@jest/globals';
 import { openMember, type Member, type Op } from '../../../store/index.js';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
@@ -9,7 +9,7 @@ type Json = Readonly<Record<string, unknown>>;
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
-/** etcd's JSON gateway. */
+/** Calls etcd's JSON gateway. */
 async function ask(etcd: EtcdProcess, path: string, body: Json): Promise<Json> {
   const response = await fetch(`${etcd.endpoint}/v3/${path}`, {
     method: 'POST',
@@ -58,7 +58,7 @@ function toJson(op: Op): Json {
   }
 }
 
-/** mulberry32: small, and good enough to choose operations. */
+/** A seeded mulberry32 generator. */
 function randomOf(seed: number): () => number {
   let state = seed;
   return () => {
@@ -69,7 +69,7 @@ function randomOf(seed: number): () => number {
   };
 }
 
-/** Both sides of one history. */
+/** Applies each operation to both the member and etcd. */
 class Twins {
   readonly #random: () => number;
   readonly member: Member;
@@ -119,7 +119,7 @@ class Twins {
   }
 
   async #grant(): Promise<void> {
-    // Negative ids are as good as others.
+    // Negative lease IDs are valid too.
     const id = this.#nextLease++ * (this.below(2) === 0 ? 1n : -1n);
     await this.member.store.grantLease(3600, id);
     await ask(this.etcd, 'lease/grant', { TTL: '3600', ID: String(id) });
@@ -145,7 +145,7 @@ class Twins {
   }
 
   async compareHashes(): Promise<void> {
-    // (At the compacted revision itself only a newer etcd answers.)
+    // Only newer etcd versions can hash the compacted revision itself.
     for (const revision of [0, this.compactRevision + 1, this.#middle()]) {
       if (revision > this.#revision) continue;
       const ours = await this.member.maintenance.hashKv(revision);
@@ -157,7 +157,7 @@ class Twins {
     }
   }
 
-  /** Nothing is left alive: etcd hashes such a store in its own way. */
+  /** Deletes every key, because etcd hashes a store without live keys differently. */
   async clear(): Promise<void> {
     const all = { key: Buffer.from('key'), end: Buffer.from('kez') };
     const op = { type: 'delete', ...all } as const;
@@ -172,7 +172,7 @@ class Twins {
 }
 
 describeWithEtcd('HashKV', () => {
-  it('is that of a real etcd with the same history', async () => {
+  it('matches a real etcd with the same history', async () => {
     const etcd = await EtcdProcess.start();
     const member = await openMember({
       onFatal: (error) => {

@@ -1,4 +1,5 @@
-// A voter that lost its data has forgotten its votes and what it acknowledged: as the member it was it may not come back.
+// A voter that lost its data has forgotten its votes and acknowledgements, so it must not rejoin
+// under its old member ID.
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
@@ -16,7 +17,7 @@ const loseData = (name: string): void => {
   fs.rmSync(join(nodes.root, name), { recursive: true });
 };
 
-/** As API servers are, which tell no client URLs. */
+/** Starts three members that advertise no client URLs, like API servers. */
 async function foundThree(): Promise<Parameters<TestNodes['start']>[1]> {
   await nodes.place('a', 'b', 'c');
   const options = { initialCluster: nodes.cluster('a', 'b', 'c'), clientUrls: [] };
@@ -24,14 +25,14 @@ async function foundThree(): Promise<Parameters<TestNodes['start']>[1]> {
   return options;
 }
 
-it('is kept out by the others', async () => {
+it('a member that lost its data is rejected by its peers', async () => {
   const options = await foundThree();
   await nodes.stop('c');
   loseData('c');
   await expect(nodes.start('c', options)).rejects.toThrow(/has already been bootstrapped/);
 }, 30_000);
 
-it('is kept out also when it was the first to come back', async () => {
+it('a member that lost its data is rejected even if it restarts first', async () => {
   const options = await foundThree();
   await Promise.all(['a', 'b', 'c'].map((name) => nodes.stop(name)));
   loseData('c');
@@ -46,14 +47,14 @@ it('is kept out also when it was the first to come back', async () => {
   }
 }, 30_000);
 
-it('is not up without its tables, which alone say who the others are', async () => {
+it('a member fails to start without its backend, which holds the member list', async () => {
   const options = await foundThree();
   await nodes.stop('c');
   fs.rmSync(join(nodes.root, 'c', 'member', 'snap'), { recursive: true });
   await expect(nodes.start('c', options)).rejects.toThrow(/the database is older than the log/);
 }, 30_000);
 
-it('is kept out by those who ran an earlier version when it told them that it was up', async () => {
+it('a member that lost its data is rejected by peers that first recorded it under an earlier version', async () => {
   const options = await foundThree();
   const { memberId } = nodes.member('c').header();
   for (const name of ['a', 'b']) {

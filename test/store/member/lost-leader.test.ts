@@ -1,4 +1,4 @@
-// What is asked of a leader that is about to be lost.
+// Tests requests that are forwarded to a leader just as it fails.
 import { afterAll, expect, it } from '@jest/globals';
 import { Obstacles } from '../../../store/fault-injection.js';
 import { fastClock, TestNodes } from './test-nodes.js';
@@ -6,7 +6,7 @@ import { fastClock, TestNodes } from './test-nodes.js';
 const nodes = new TestNodes();
 afterAll(() => nodes.close());
 
-it('renews a lease through another member, with the next leader', async () => {
+it('a follower retries a lease renewal with the next leader', async () => {
   await nodes.place('a', 'b', 'c');
   const obstacles = new Map(['a', 'b', 'c'].map((name) => [name, new Obstacles(fastClock)]));
   const initialCluster = nodes.cluster('a', 'b', 'c');
@@ -15,7 +15,7 @@ it('renews a lease through another member, with the next leader', async () => {
   );
   const [leader, other] = [await nodes.leader(), await nodes.follower()];
   const { id } = await other.store.grantLease(600);
-  // It hears the question no more, as one that has just died.
+  // The leader stops receiving requests, as if it had just died.
   obstacles.get(leader.name)!.isCutOff = true;
   expect(await other.store.keepLeaseAlive(id)).toMatchObject({ id, ttlSeconds: 600 });
   expect(await other.store.leases()).toEqual([id]);

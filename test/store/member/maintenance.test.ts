@@ -7,7 +7,7 @@ import { bytes, put, until } from './test-nodes.js';
 
 const code = (expected: string) => ({ code: expected });
 
-describe('a member alone', () => {
+describe('maintenance of a single member', () => {
   let dataDir: string;
   let member: Member;
   const open = async (options: Partial<MemberOptions> = {}): Promise<void> => {
@@ -38,9 +38,9 @@ describe('a member alone', () => {
     fs.rmSync(dataDir, { recursive: true, force: true });
   });
 
-  it('begins at revision 1 in term 2, with the ids etcd derives from the same flags', async () => {
+  it('starts at revision 1 in term 2, with the IDs that etcd derives from the same flags', async () => {
     expect(member.header()).toEqual({
-      // As a real etcd answers with no flags at all.
+      // The IDs that a real etcd reports with default flags.
       clusterId: 0xcdf818194e3a8c32n,
       memberId: 0x8e9e05c52164694dn,
       revision: 1,
@@ -57,7 +57,7 @@ describe('a member alone', () => {
     ]);
   });
 
-  it('keeps its list of members, and tells of new client URLs at the next start', async () => {
+  it('persists its member list and publishes new client URLs on restart', async () => {
     await reopen({ name: 'renamed', clientUrls: ['http://elsewhere.example:1'] });
     expect(await member.cluster.members(false)).toMatchObject([
       { name: 'renamed', clientUrls: ['http://elsewhere.example:1'] },
@@ -65,7 +65,7 @@ describe('a member alone', () => {
     expect(member.header()).toMatchObject({ revision: 1 });
   });
 
-  it('tells its condition in etcd’s words', async () => {
+  it("reports its status in etcd's format", async () => {
     const { maintenance } = member;
     const memberId = 7n;
     await maintenance.activateAlarm({ memberId, alarm: 'nospace' });
@@ -79,12 +79,12 @@ describe('a member alone', () => {
     });
     expect(status.raftAppliedIndex).toBe(status.raftIndex);
     const file = join(dataDir, 'member', 'snap', 'db');
-    // A commit may be under way.
+    // A commit may be in progress.
     await until(async () => (await maintenance.status()).dbSizeBytes === fs.statSync(file).size);
     expect(status.dbSizeInUseBytes).toBeLessThanOrEqual(status.dbSizeBytes);
   });
 
-  it('lists alarms by member and kind; they stand until they are cleared', async () => {
+  it('lists alarms by member and type, and keeps them until they are cleared', async () => {
     const { maintenance } = member;
     const corrupt = { memberId: 1n, alarm: 'corrupt' } as const;
     const nospace = { memberId: 1n, alarm: 'nospace' } as const;
@@ -100,7 +100,7 @@ describe('a member alone', () => {
     expect(await member.maintenance.alarms()).toEqual([nospace]);
   });
 
-  it('refuses everything that writes while it is corrupt, and still reads', async () => {
+  it('rejects all writes under a CORRUPT alarm but still serves reads', async () => {
     const { id } = await member.store.grantLease(100);
     await put(member, 'key');
     await member.maintenance.activateAlarm({ memberId: 1n, alarm: 'corrupt' });
@@ -117,11 +117,11 @@ describe('a member alone', () => {
     await put(member, 'key');
   });
 
-  it('takes small puts below a quota of 13 pages, as etcd does, and no more than fit', async () => {
+  it('enforces a quota of 13 pages while accepting small puts, as etcd does', async () => {
     await reopen({ quotaBytes: 13 * 4_096, autoDisarmNoSpace: false });
     const putAndStore = async (key: string, value: string): Promise<void> => {
       await put(member, key, value);
-      await member.maintenance.hash(); // so that the file holds it
+      await member.maintenance.hash(); // Flushes the write to the file.
     };
     for (const key of ['a', 'b', 'c', 'd']) await putAndStore(key, 'small');
     const fill = async (): Promise<void> => {
@@ -130,12 +130,12 @@ describe('a member alone', () => {
     await expect(fill()).rejects.toMatchObject(code('no-space'));
   });
 
-  it('with etcd’s quota is full until compaction, defragmentation and a disarm have made room', async () => {
+  it('without auto-disarm stays full until it is compacted, defragmented and disarmed', async () => {
     await reopen({ quotaBytes: 2 ** 20, autoDisarmNoSpace: false });
     const fill = async (): Promise<void> => {
       for (;;) {
         await put(member, 'fill', 'x'.repeat(50_000));
-        await member.maintenance.hash(); // so that the file holds it
+        await member.maintenance.hash(); // Flushes the write to the file.
       }
     };
     await expect(fill()).rejects.toMatchObject(code('no-space'));
@@ -146,18 +146,19 @@ describe('a member alone', () => {
     const { revision } = await remove('fill', 'film');
     await member.store.compact(revision, true);
     await member.maintenance.deactivateAlarm(alarm);
-    // The file is as big as it was.
+    // Compaction does not shrink the file.
     await expect(put(member, 'fill', 'x'.repeat(50_000))).rejects.toMatchObject(code('no-space'));
     const before = await member.maintenance.status();
     await member.maintenance.defragment();
     const after = await member.maintenance.status();
     expect(after.dbSizeBytes).toBeLessThan(before.dbSizeBytes / 2);
-    await expect(put(member, 'a')).rejects.toMatchObject(code('no-space')); // nobody disarmed
+    // The alarm is still active.
+    await expect(put(member, 'a')).rejects.toMatchObject(code('no-space'));
     await member.maintenance.deactivateAlarm(alarm);
     await put(member, 'a');
   });
 
-  it('takes writes while it is defragmented, and has them after a restart', async () => {
+  it('accepts writes during defragmentation and keeps them across a restart', async () => {
     for (let i = 0; i < 50; i++) await put(member, `before ${i}`, 'x'.repeat(5000));
     const { revision } = await remove('before', 'beforf');
     await member.store.compact(revision, true);
@@ -169,7 +170,7 @@ describe('a member alone', () => {
     expect((await member.store.range(all)).kvs).toEqual(kvs);
   });
 
-  it('hashes all it has: the same twice, another after a write', async () => {
+  it('returns a stable backend hash that changes after a write', async () => {
     await put(member, 'a');
     const first = await member.maintenance.hash();
     expect(await member.maintenance.hash()).toBe(first);
@@ -177,7 +178,7 @@ describe('a member alone', () => {
     expect(await member.maintenance.hash()).not.toBe(first);
   });
 
-  it('gives a backup of the size it announced', async () => {
+  it('streams a snapshot of the announced size', async () => {
     const { revision } = await put(member, 'a');
     const snapshot = await member.maintenance.snapshot();
     let size = 0;
@@ -185,7 +186,7 @@ describe('a member alone', () => {
     expect({ size, revision: snapshot.revision }).toEqual({ size: snapshot.sizeBytes, revision });
   });
 
-  it('gives leases any id but zero, a least time, and lists the shortest first', async () => {
+  it('accepts any nonzero lease ID, enforces TTL limits and lists leases by remaining time', async () => {
     expect(await member.store.grantLease(0, -5n)).toMatchObject({ id: -5n, ttlSeconds: 2 });
     await member.store.grantLease(500, 9n);
     const { id } = await member.store.grantLease(60);
@@ -202,7 +203,7 @@ describe('a member alone', () => {
     expect(await member.store.leaseTimeToLive(4711n, true)).toBeUndefined();
   });
 
-  it('resolves a physical compaction when the rows are gone', async () => {
+  it('resolves a physical compaction only after the old revisions are removed', async () => {
     for (let i = 0; i < 10; i++) await put(member, 'a');
     const before = await member.maintenance.hash();
     await member.store.compact(member.header().revision, true);
@@ -211,7 +212,7 @@ describe('a member alone', () => {
     expect(await member.maintenance.hash()).toBe(after);
   });
 
-  it('refuses to be removed, and to lead nobody', async () => {
+  it('rejects removing the only member and moving leadership to an unknown one', async () => {
     const { cluster } = member;
     const { memberId } = member.header();
     await expect(cluster.removeMember(memberId)).rejects.toMatchObject(code('not-enough-started'));

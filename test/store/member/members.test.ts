@@ -21,8 +21,8 @@ async function membersWith(...rows: readonly TableWrite[]): Promise<Members> {
 const text = ({ table, key, value }: TableWrite): string =>
   `${table} ${Buffer.from(key).toString()} ${value ? Buffer.from(value).toString() : '-'}`;
 
-describe('the list of members', () => {
-  it('is kept in the very bytes of etcd', () => {
+describe('the member list', () => {
+  it('is stored byte for byte as etcd stores it', () => {
     const started = member(0x91bc3c398fb3c146n, {
       name: 'default',
       peerUrls: ['http://localhost:2380'],
@@ -37,20 +37,20 @@ describe('the list of members', () => {
     );
   });
 
-  it('comes back from its rows, sorted by id', async () => {
+  it('is loaded from the backend, sorted by ID', async () => {
     const list = [member(2n), member(0xffffffffffffffffn, { name: 'z' }), member(16n)];
     const members = await membersWith(...list.map(memberRow));
     expect(members.list()).toEqual([list[0], list[2], list[1]]);
   });
 
-  it('follows what Raft decides: in as a learner, promoted, out for good', async () => {
+  it('tracks a member being added as a learner, promoted and removed', async () => {
     const members = await membersWith(memberRow(member(1n)));
     const told = encodeMember(member(2n, { isLearner: true }));
     const added = members.changed(2n, { voters: [1n], learners: [2n] }, told);
     expect(added.map(text)).toEqual([text(memberRow(member(2n, { isLearner: true })))]);
     const promoted = members.changed(2n, { voters: [1n, 2n], learners: [] }, new Uint8Array(0));
     expect(promoted.map(text)).toEqual([text(memberRow(member(2n)))]);
-    // Said again, it changes nothing.
+    // Repeating the change has no effect.
     expect(members.changed(2n, { voters: [1n, 2n], learners: [] }, told)).toEqual([]);
     const removed = members.changed(2n, { voters: [1n], learners: [] }, new Uint8Array(0));
     expect(removed.map(text)).toEqual(['members 2 -', 'members_removed 2 removed']);
@@ -58,7 +58,7 @@ describe('the list of members', () => {
     expect(members.list()).toEqual([member(1n)]);
   });
 
-  it('takes names and client URLs, and with the first of them the version of the cluster', async () => {
+  it('records published names and client URLs, and the cluster version on first publish', async () => {
     const members = await membersWith(memberRow(member(1n)));
     const publish = {
       type: 'member-publish',
@@ -75,7 +75,7 @@ describe('the list of members', () => {
     expect(() => members.run({ ...publish, id: 2n })).toThrow(/member not found/);
   });
 
-  it('begins with who publishes first where there is none: a store of before there were clusters', async () => {
+  it('adds the first publisher if it is empty, as in stores that predate clustering', async () => {
     const members = await membersWith();
     const peerUrls = ['http://a:2'];
     members.run({ type: 'member-publish', id: 1n, name: 'a', clientUrls: [], peerUrls });

@@ -1,4 +1,4 @@
-// Members that are somewhere else than one remembers who was away.
+// Tests a member that returns with outdated peer URLs for the others.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { put, TestNodes, valueOf } from './test-nodes.js';
 
@@ -8,7 +8,7 @@ beforeEach(() => {
 });
 afterEach(() => nodes.close());
 
-it('are found by who was away while all of them moved', async () => {
+it('a member rejoins after all its peers changed URLs while it was down', async () => {
   await nodes.found('a', 'b', 'c');
   await nodes.stop('a');
   const away = nodes.urlOf('a');

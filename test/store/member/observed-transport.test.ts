@@ -14,7 +14,7 @@ import { openMachine } from '../state/machines.js';
 const snapshot = { index: 9, term: 1, membership: { voters: [1n, 2n], learners: [] } };
 const message: SnapshotMessage = { type: 'snapshot', from: 2n, to: 1n, term: 1, snapshot };
 
-it('a snapshot that the disk has no room for is told, one that is of no use is not', async () => {
+it('reports a snapshot that fails on a full disk, but not one that the receiver declines', async () => {
   const home = memoryTablesHome();
   const noRoom = (): Promise<never> => Promise.reject(new Error('no space left'));
   const full = { ...memoryTables(), commit: noRoom };

@@ -8,7 +8,7 @@ import {
 } from '../../../store/member/leader/reconfiguration.js';
 import { checkedPeerUrls, isPeerUrl } from '../../../store/member/peer-urls.js';
 
-/** `a` has started, `a?` has not, `a-` is a learner. */
+/** Builds a member list: `a` has started, `a?` has not, and `a-` is a learner. */
 const members = (...words: readonly string[]): readonly MemberInfo[] =>
   words.map((word) => ({
     id: BigInt(word.charCodeAt(0)),
@@ -19,7 +19,7 @@ const members = (...words: readonly string[]): readonly MemberInfo[] =>
   }));
 const id = (name: string): bigint => BigInt(name.charCodeAt(0));
 
-/** `a` asks; who is not named is down. */
+/** Returns the health as seen from `a`. Members that are not listed are down. */
 const connected = (...names: readonly string[]): Health => ({
   self: id('a'),
   connectedForMs: (member) => (names.map(id).includes(member) ? 5_000 : undefined),
@@ -40,15 +40,15 @@ describe('adding a member', () => {
       checkAdd(list, isLearner, health);
     });
 
-  it('is right for a second one, though there is no quorum until it starts', () => {
+  it('is allowed for a second member, although there is no quorum until it starts', () => {
     expect(add(members('a'), connected())).toBe('ok');
   });
-  it('waits for those that were added before to start', () => {
+  it('requires enough previously added members to have started', () => {
     expect(add(members('a', 'b?'), connected())).toBe('not-enough-started');
     expect(add(members('a', 'b', 'c?'), connected('b', 'c'))).toBe('not-enough-started');
     expect(add(members('a', 'b', 'c', 'd?'), connected('b', 'c', 'd'))).toBe('ok');
   });
-  it('counts on a quorum after it that the leader has reached for a while, the new one being down', () => {
+  it('requires a stably connected quorum of the new size, counting the new member as down', () => {
     expect(add(members('a', 'b', 'c', 'd'), connected('b', 'c'))).toBe('ok');
     expect(add(members('a', 'b', 'c', 'd', 'e'), connected('b', 'c', 'd'))).toBe('ok');
     expect(add(members('a', 'b', 'c', 'd', 'e'), connected('b', 'c'))).toBe('unhealthy');
@@ -57,7 +57,7 @@ describe('adding a member', () => {
     expect(add(members('a', 'b', 'c'), justNow)).toBe('unhealthy');
     expect(add(members('a', 'b', 'c'), connected('b', 'c'))).toBe('ok');
   });
-  it('takes one learner at a time, and does not wait for it to start', () => {
+  it('allows one learner at a time, which need not have started', () => {
     expect(add(members('a', 'b?'), connected('b'), true)).toBe('ok');
     expect(add(members('a', 'b-'), connected('b'), true)).toBe('too-many-learners');
     expect(add(members('a', 'b-'), connected())).toBe('ok');
@@ -70,25 +70,25 @@ describe('removing a member', () => {
       checkRemove(list, id(name), health);
     });
 
-  it('never takes the last one', () => {
+  it('is rejected for the last voter', () => {
     expect(remove(members('a'), 'a', connected())).toBe('not-enough-started');
     expect(remove(members('a', 'b-'), 'a', connected('b'))).toBe('not-enough-started');
   });
-  it('leaves a quorum of members that have started', () => {
+  it('requires a remaining quorum of started members', () => {
     expect(remove(members('a', 'b', 'c?'), 'b', connected('b', 'c'))).toBe('not-enough-started');
     expect(remove(members('a', 'b', 'c?'), 'c', connected('b', 'c'))).toBe('ok');
   });
-  it('leaves a quorum of members that are up', () => {
+  it('requires a remaining quorum of connected members', () => {
     expect(remove(members('a', 'b', 'c'), 'b', connected('b'))).toBe('unhealthy');
     expect(remove(members('a', 'b', 'c'), 'a', connected('b'))).toBe('unhealthy');
     expect(remove(members('a', 'b', 'c'), 'b', connected('b', 'c'))).toBe('ok');
   });
-  it('lets one go that is down, and learners always', () => {
+  it('is allowed for a member that is down, and always for a learner', () => {
     expect(remove(members('a', 'b', 'c'), 'c', connected('b'))).toBe('ok');
     expect(remove(members('a', 'b', 'c-'), 'c', connected())).toBe('ok');
     expect(remove(members('a', 'b'), 'z', connected('b'))).toBe('member-not-found');
   });
-  it('counts one that has just come back among those that are connected, not among those that are up', () => {
+  it('treats a recently reconnected member as connected but not yet healthy', () => {
     const justNow: Health = { self: id('a'), connectedForMs: () => 4_999 };
     expect(remove(members('a', 'b'), 'b', justNow)).toBe('ok');
     expect(remove(members('a', 'b', 'c'), 'b', justNow)).toBe('unhealthy');
@@ -101,22 +101,22 @@ describe('promoting a learner', () => {
       checkPromote(list, id('b'), learner === undefined ? undefined : { learner, leader: 100 });
     });
 
-  it('asks for nine tenths of the log of the leader', () => {
+  it("requires 90% of the leader's log", () => {
     expect(promote(members('a', 'b-'), 89)).toBe('learner-not-ready');
     expect(promote(members('a', 'b-'), 90)).toBe('ok');
     expect(promote(members('a', 'b-'), undefined)).toBe('learner-not-ready');
   });
-  it('is for learners that are members', () => {
+  it('is rejected for voters and non-members', () => {
     expect(promote(members('a', 'b'), 100)).toBe('member-not-learner');
     expect(promote(members('a'), 100)).toBe('member-not-found');
   });
-  it('leaves a quorum of members that have started', () => {
+  it('requires a quorum of started members', () => {
     expect(promote(members('a', 'b-', 'c?', 'd?'), 100)).toBe('not-enough-started');
   });
 });
 
 describe('peer URLs', () => {
-  it('have scheme, host and port, and nothing else', () => {
+  it('must consist of a scheme, a host and a port', () => {
     const good = [
       'http://a:1',
       'https://10.0.0.1:2380',
@@ -136,7 +136,7 @@ describe('peer URLs', () => {
     expect(good.filter((url) => !isPeerUrl(url))).toEqual([]);
     expect(bad.filter((url) => isPeerUrl(url))).toEqual([]);
   });
-  it('are sorted, as ids are made from them', () => {
+  it('are sorted, because member IDs are derived from them', () => {
     expect(checkedPeerUrls(['http://b:1', 'http://a:1'])).toEqual(['http://a:1', 'http://b:1']);
     expect(() => checkedPeerUrls([])).toThrow(/URLs are invalid/);
   });

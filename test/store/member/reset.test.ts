@@ -13,7 +13,7 @@ import { all, bytes, deleteOp, putOp, range, txnOf } from '../../contracts/opera
 
 const row = (key: string, value = 'seed') => ({ key: bytes(key), value: bytes(value) });
 
-describe('a reset', () => {
+describe('Member.reset', () => {
   const opened: Member[] = [];
   const folder = fs.mkdtempSync(join(tmpdir(), 'frontdesk-reset-'));
   const open = async (dataDir?: string, options: Partial<MemberOptions> = {}): Promise<Member> => {
@@ -32,7 +32,7 @@ describe('a reset', () => {
     fs.rmSync(folder, { recursive: true, force: true });
   });
 
-  it('leaves the rows it brings, as new, and no others', async () => {
+  it('replaces all keys with the seed keys, each at version 1', async () => {
     const member = await open();
     await member.store.txn(txnOf([putOp('a', '1'), putOp('b', '1')]));
     await member.store.txn(txnOf([putOp('a', '2')]));
@@ -45,7 +45,7 @@ describe('a reset', () => {
     ]);
   });
 
-  it('leaves alone what is as it shall be', async () => {
+  it('does not rewrite keys that already have the seed value', async () => {
     const member = await open();
     const { revision: before } = await member.store.txn(txnOf([putOp('a', '1'), putOp('b', '1')]));
     const revision = await member.reset([row('a', '1'), row('b', '2')]);
@@ -53,7 +53,7 @@ describe('a reset', () => {
     expect(kvs.map(({ modRevision }) => modRevision)).toEqual([before, revision - 1]);
   });
 
-  it('brings any number of bytes to a store in memory, whose log nobody reads', async () => {
+  it('accepts a seed of any size in memory, but applies the request limit on disk', async () => {
     const rows = Array.from({ length: 40 }, (_, i) => ({
       key: bytes(`k${i}`),
       value: Buffer.alloc(1 << 20, i),
@@ -66,7 +66,7 @@ describe('a reset', () => {
     await expect(durable.reset(rows)).rejects.toMatchObject({ code: 'request-too-large' });
   });
 
-  it('makes room: a full store takes writes again, as many as it took at first', async () => {
+  it('restores the full capacity of a store that reached its quota', async () => {
     const member = await open(undefined, { quotaBytes: 4 << 20 });
     const fill = async (): Promise<number> => {
       for (let i = 0; ; i++) {
@@ -85,7 +85,7 @@ describe('a reset', () => {
     expect(await fill()).toBe(first);
   });
 
-  it('raises the revision and compacts everything before it, also of an empty store', async () => {
+  it('advances the revision and compacts all earlier ones, even on an empty store', async () => {
     const member = await open();
     const first = await member.reset();
     const second = await member.reset([row('a')]);
@@ -98,12 +98,13 @@ describe('a reset', () => {
     expect((await member.store.txn(txnOf([putOp('b', '1')]))).revision).toBe(second + 1);
   });
 
-  it('tells watches of each key what has become of it, and they go on', async () => {
+  it("sends each key's change to open watches, which continue", async () => {
     const member = await open();
     await member.store.txn(txnOf([putOp('changed', '1'), putOp('gone', '1'), putOp('kept', '1')]));
     const watch = member.store.watch(all, new AbortController().signal)[Symbol.asyncIterator]();
     const next = async (): Promise<string[]> => {
-      const batch = (await watch.next()).value as WatchBatch; // as: it has not ended
+      // Safe because the watch is still open.
+      const batch = (await watch.next()).value as WatchBatch;
       return batch.events.map(({ type, kv }) => `${type} ${Buffer.from(kv.key).toString()}`);
     };
     await member.reset([row('changed', '2'), row('kept', '1'), row('new')]);
@@ -112,7 +113,7 @@ describe('a reset', () => {
     expect(await next()).toEqual(['delete new']);
   });
 
-  it('ends a watch that comes back from before it with "compacted"', async () => {
+  it('cancels a watch from an earlier revision with "compacted"', async () => {
     const member = await open();
     const { revision: before } = await member.store.txn(txnOf([putOp('a', '1')]));
     const { signal } = new AbortController();
@@ -121,11 +122,12 @@ describe('a reset', () => {
     await expect(late[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: 'compacted' });
     const next = member.store.watch({ ...all, startRevision: revision + 1 }, signal);
     await member.store.txn(txnOf([deleteOp('a')]));
-    const batch = (await next[Symbol.asyncIterator]().next()).value as WatchBatch; // as: it has not ended
+    // Safe because the watch is still open.
+    const batch = (await next[Symbol.asyncIterator]().next()).value as WatchBatch;
     expect(batch.events.map(({ type }) => type)).toEqual(['delete']);
   });
 
-  it('can be hashed at its revision and later', async () => {
+  it('supports HashKV at its revision and later', async () => {
     const member = await open();
     const revision = await member.reset([row('a')]);
     const { hash } = await member.maintenance.hashKv(revision);
@@ -134,7 +136,7 @@ describe('a reset', () => {
     expect((await member.maintenance.hashKv(0)).hash).not.toBe(hash);
   });
 
-  it('takes leases away', async () => {
+  it('revokes all leases', async () => {
     const member = await open();
     const { id } = await member.store.grantLease(60);
     await member.store.txn(txnOf([putOp('a', '1', { lease: id })]));
@@ -144,7 +146,7 @@ describe('a reset', () => {
     expect((await member.store.range(range('a'))).kvs[0]?.lease).toBe(0n);
   });
 
-  it('is there after a restart', async () => {
+  it('survives a restart', async () => {
     const member = await open(folder);
     await member.store.txn(txnOf([putOp('a', '1'), putOp('b', '1')]));
     const revision = await member.reset([row('b')]);

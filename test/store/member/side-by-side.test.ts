@@ -3,7 +3,7 @@ import { noTransport } from '../../../store/consensus/transport.js';
 import { openMember, systemClock, type Clock } from '../../../store/index.js';
 import { all, putOp, txnOf } from '../../contracts/operations.js';
 
-/** Counts the timers that are still to fire. */
+/** Returns a clock that tracks its pending timers. */
 function countingClock(): Clock & { readonly waiting: Set<symbol> } {
   const waiting = new Set<symbol>();
   return {
@@ -24,7 +24,7 @@ function countingClock(): Clock & { readonly waiting: Set<symbol> } {
   };
 }
 
-it('sixteen members in one process know nothing of each other, and leave no timers behind', async () => {
+it('sixteen members in one process are isolated and leak no timers', async () => {
   const clock = countingClock();
   const onFatal = (error: unknown): never => {
     throw error;
@@ -42,7 +42,7 @@ it('sixteen members in one process know nothing of each other, and leave no time
   expect(clock.waiting.size).toBe(0);
 });
 
-it('a member that is stopped while it begins to listen leaves no timers behind', async () => {
+it('a member that is stopped while its listener starts leaks no timers', async () => {
   const clock = countingClock();
   const stop = new AbortController();
   let listens: () => void = () => undefined;

@@ -1,5 +1,5 @@
-// Members of one cluster in this process, over real folders and real connections. Their clock runs ten times as fast, so
-// that what takes five seconds (a connection counts as healthy) takes half a one.
+// An in-process cluster with real data directories and connections. Its clock runs ten times
+// faster, so the five seconds until a connection counts as healthy take half a second.
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,10 +26,10 @@ export class TestNodes {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'frontdesk-nodes-'));
   readonly running = new Map<string, Member>();
   readonly urls = new Map<string, string>();
-  /** What was thrown at onFatal. */
+  /** The errors passed to onFatal. */
   readonly failures: unknown[] = [];
 
-  /** A free address for each name. */
+  /** Assigns a peer URL with a free port to each name. */
   async place(...names: readonly string[]): Promise<void> {
     const ports = await freePorts(names.length);
     names.forEach((name, i) => {
@@ -39,7 +39,7 @@ export class TestNodes {
 
   urlOf(name: string): string {
     const url = this.urls.get(name);
-    if (url === undefined) throw new Error(`no place for ${name}`);
+    if (url === undefined) throw new Error(`no peer URL allocated for ${name}`);
     return url;
   }
 
@@ -47,7 +47,7 @@ export class TestNodes {
     return new Map(names.map((name) => [name, [this.urlOf(name)]]));
   }
 
-  /** Founders of a new cluster. */
+  /** Bootstraps a new cluster with the named members. */
   async found(...names: readonly string[]): Promise<readonly Member[]> {
     await this.place(...names);
     const initialCluster = this.cluster(...names);
@@ -84,7 +84,7 @@ export class TestNodes {
 
   member(name: string): Member {
     const member = this.running.get(name);
-    if (!member) throw new Error(`${name} does not run`);
+    if (!member) throw new Error(`${name} is not running`);
     return member;
   }
 
@@ -93,13 +93,13 @@ export class TestNodes {
     await until(
       () => (leader = [...this.running.values()].find((one) => one.isLeader)) !== undefined,
     );
-    return leader!; // just waited for
+    return leader!; // Safe because until() waited for it.
   }
 
   async follower(): Promise<Member> {
     await this.leader();
     const follower = [...this.running.values()].find((member) => !member.isLeader);
-    if (!follower) throw new Error('all lead');
+    if (!follower) throw new Error('no follower is running');
     return follower;
   }
 
@@ -109,22 +109,22 @@ export class TestNodes {
   }
 }
 
-/** Looks again and again, up to a deadline. */
+/** Polls until the condition holds or the timeout expires. */
 export async function until(
   isTrue: () => boolean | Promise<boolean>,
   maxMs = 20_000,
 ): Promise<void> {
   const deadline = systemClock.monotonic() + maxMs;
   while (!(await isTrue())) {
-    if (systemClock.monotonic() > deadline) throw new Error('waited in vain');
+    if (systemClock.monotonic() > deadline) throw new Error('timed out waiting for the condition');
     await new Promise<void>((resolve) => {
       systemClock.after(10, resolve);
-      setImmediate(() => undefined); // the clock keeps no process alive
+      setImmediate(() => undefined); // The clock's timers do not keep the process alive.
     });
   }
 }
 
-/** Until it is no longer refused with `code`. */
+/** Retries `run` while it fails with `code`, for up to 20 seconds. */
 export async function whenNot<T>(code: string, run: () => Promise<T>): Promise<T> {
   for (let deadline = systemClock.monotonic() + 20_000; ;) {
     try {

@@ -25,7 +25,7 @@ describe('leases', () => {
     expect(() => leases.renew(1n)).toThrow('not leader');
   });
 
-  it('get an election timeout more from a new primary, and what a checkpoint left instead of all', () => {
+  it('resume from their checkpoint on a new primary, extended by an election timeout', () => {
     const clock = new ManualClock();
     const { leases, of } = withLeases(clock);
     grant(of, 1n, 100);
@@ -38,7 +38,7 @@ describe('leases', () => {
     expect(leases.remaining(3n)).toBeUndefined();
   });
 
-  it('are renewed with their whole time, but not once expired', () => {
+  it('are renewed to their full TTL unless they have expired', () => {
     const clock = new ManualClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
@@ -52,7 +52,7 @@ describe('leases', () => {
     expect(() => leases.renew(1n)).toThrow('requested lease not found');
   });
 
-  it('are reported expired again until revoked, the longest expired first', () => {
+  it('are reported as expired until revoked, oldest first', () => {
     const clock = new ManualClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
@@ -64,7 +64,7 @@ describe('leases', () => {
     expect(leases.expired()).toEqual([1n]);
   });
 
-  it('tell whether a checkpoint must be cleared before a renewal counts', () => {
+  it('report whether a checkpoint must be cleared before a renewal is acknowledged', () => {
     const clock = new ManualClock();
     const { leases, of } = withLeases(clock);
     grant(of, 1n, 3_600);
@@ -81,7 +81,7 @@ describe('leases', () => {
     expect(leases.hasCheckpoint(1n)).toBe(false);
   });
 
-  it('have a checkpoint to be cleared from when it is reported, not only when it is applied', () => {
+  it('count as checkpointed as soon as a checkpoint is proposed, before it is applied', () => {
     const clock = new ManualClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
@@ -94,7 +94,7 @@ describe('leases', () => {
     expect(leases.hasCheckpoint(1n)).toBe(false);
   });
 
-  it('are not checkpointed once their time is over, while they wait for their revoke', () => {
+  it('are not checkpointed after expiry while awaiting revocation', () => {
     const clock = new ManualClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
@@ -104,7 +104,7 @@ describe('leases', () => {
     expect(leases.checkpoints()).toEqual([]);
   });
 
-  it('can be read again after a checkpoint of less than nothing, as earlier builds have put into logs', async () => {
+  it('can be loaded after a negative checkpoint, which earlier versions wrote to the log', async () => {
     const tables = memoryTables();
     const machine = openMachine(tables);
     grant(machine, 1n, 301);
@@ -113,7 +113,7 @@ describe('leases', () => {
     expect(openMachine(tables).leases.remaining(1n)?.ttlSeconds).toBe(1);
   });
 
-  it('are checkpointed every five minutes when long, and cleared after a renewal', () => {
+  it('with a long TTL are checkpointed every five minutes, and renewal clears the checkpoint', () => {
     const clock = new ManualClock();
     const { leases, of } = withLeases(clock);
     leases.promote();
@@ -131,7 +131,7 @@ describe('leases', () => {
     expect(leases.remaining(1n)?.ttlSeconds).toBe(3_600);
   });
 
-  it('know their keys again after a restart', async () => {
+  it('recover their attached keys after a restart', async () => {
     const tables = memoryTables();
     const machine = openMachine(tables);
     grant(machine, 1n, 60);
@@ -148,11 +148,11 @@ describe('leases', () => {
     expect(again.reader.range({ key: bytes('moved') }).count).toBe(1);
   });
 
-  it('expire by the clock in the store in memory, keys and all, unless kept alive', async () => {
+  it('expire with their keys in the in-memory store unless kept alive', async () => {
     const clock = new ManualClock();
     const store = openInMemoryStore(clock);
     const short = await store.grantLease(1);
-    expect(short.ttlSeconds).toBe(2); // etcd's floor
+    expect(short.ttlSeconds).toBe(2); // etcd's minimum TTL.
     const kept = await store.grantLease(2);
     await write(
       store,

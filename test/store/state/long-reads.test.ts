@@ -1,4 +1,4 @@
-// Reads of many keys, and the start, in many turns of the event loop.
+// Tests that large reads and startup are spread over many event-loop iterations.
 import { describe, expect, it } from '@jest/globals';
 import type { KeyValue, RangeQuery } from '../../../store/index.js';
 import { StateMachine } from '../../../store/state/state-machine.js';
@@ -15,7 +15,9 @@ async function collect(machine: StateMachine, query: RangeQuery) {
   return { ...summary, kvs };
 }
 
-/** Lets the read go on, turn by turn, with `between` in each. */
+/**
+ * Runs the deferred tasks one at a time, calling `between` before each, and returns their count.
+ */
 async function runTurns(turns: (() => void)[], between: () => void = () => undefined) {
   let count = 0;
   for (;;) {
@@ -29,7 +31,7 @@ async function runTurns(turns: (() => void)[], between: () => void = () => undef
 }
 
 describe('a read over many keys', () => {
-  it('gives others their turn, and sees nothing of what they write', async () => {
+  it('yields to writers and does not see their writes', async () => {
     const { machine, turns } = openSlow();
     fill(machine);
     const before = machine.reader.range(all);
@@ -44,7 +46,7 @@ describe('a read over many keys', () => {
     expect(machine.reader.range(all).count).toBeLessThan(before.count);
   });
 
-  it('keeps what it reads when that is compacted meanwhile', async () => {
+  it('is unaffected by a concurrent compaction', async () => {
     await withLmdb(async (open) => {
       const { machine, clock, turns } = openSlow(await open());
       fill(machine);
@@ -73,7 +75,7 @@ describe('a read over many keys', () => {
     { sort: { target: 'mod', order: 'descend' }, keysOnly: true },
     { minModRevision: 12, maxCreateRevision: 40 },
     { sort: { target: 'version', order: 'none' }, limit: 10 },
-  ])('gives the same as in one turn: %j', async (rest) => {
+  ])('returns the same result as a synchronous read: %j', async (rest) => {
     const { machine, turns } = openSlow();
     fill(machine);
     apply(machine, command(putOp('k07', 'z'), putOp('k30', 'a')));
@@ -82,7 +84,7 @@ describe('a read over many keys', () => {
     expect(await read).toEqual(machine.reader.range({ ...all, ...rest }));
   });
 
-  it('is one state in a txn of several reads', async () => {
+  it('sees one revision across all reads of a txn', async () => {
     const { machine, turns } = openSlow();
     fill(machine);
     const everything = rangeOp('k', { end: bytes('l') });
@@ -93,7 +95,7 @@ describe('a read over many keys', () => {
     expect(responses[1]).toEqual(responses[0]);
   });
 
-  it('takes the turns of its operations together, each too short for one', async () => {
+  it('yields based on the combined cost of many small operations', async () => {
     const { machine, turns } = openSlow();
     fill(machine);
     const tenKeys = { key: bytes('k0'), end: bytes('k1') };
@@ -113,7 +115,7 @@ describe('a read over many keys', () => {
     }
   });
 
-  it('takes its turns beside others, one slice a turn for all of them', async () => {
+  it('shares one slice per iteration with concurrent reads', async () => {
     const { machine, turns } = openSlow();
     fill(machine);
     let slices = 0;
@@ -130,7 +132,7 @@ describe('a read over many keys', () => {
     expect(machine.reader.readingTurn).toBeUndefined();
   });
 
-  it('beside writes has a limit: they are made, and the answer says what is missing', () => {
+  it('in a write txn is limited in size: the writes apply and the result reports the limit', () => {
     const { machine } = openSlow();
     apply(machine, command(putOp('big', 'x'.repeat(3_000_000))));
     const ranges = Array.from({ length: 100 }, () => rangeOp('big'));
@@ -139,7 +141,7 @@ describe('a read over many keys', () => {
     expect(machine.reader.range({ key: bytes('new') }).count).toBe(1);
   });
 
-  it('ends with the store', async () => {
+  it('rejects with "stopped" when the store closes', async () => {
     const { machine, turns } = openSlow();
     fill(machine);
     const read = collect(machine, all);
@@ -150,8 +152,8 @@ describe('a read over many keys', () => {
   });
 });
 
-describe('reading page by page', () => {
-  it('counts what follows once, not for every page', async () => {
+describe('paginated reads', () => {
+  it('count the remaining keys once rather than for every page', async () => {
     const { machine, turns } = openSlow();
     const many = Array.from({ length: 3_000 }, (_, index) => `k${String(index).padStart(4, '0')}`);
     apply(machine, command(...many.map((key) => putOp(key))));
@@ -173,8 +175,8 @@ describe('reading page by page', () => {
   });
 });
 
-describe('sorting many', () => {
-  it('takes turns for short runs, too, and keeps the order of equals', () => {
+describe('sortInSteps', () => {
+  it('yields even for short runs and is stable', () => {
     const items = Array.from({ length: 30_000 }, (_, at) => ({ at, by: (at * 7_919) % 10_007 }));
     let compared = 0;
     let comparedMost = 0;
@@ -189,8 +191,8 @@ describe('sorting many', () => {
   });
 });
 
-describe('tables with many rows', () => {
-  it('are read in many turns at the start', async () => {
+describe('loading a large backend', () => {
+  it('is spread over many event-loop iterations', async () => {
     const tables = memoryTables();
     const { machine } = openSlow(tables);
     apply(machine, { type: 'lease-grant', id: 5n, ttlSeconds: 60 });
@@ -213,8 +215,8 @@ describe('tables with many rows', () => {
   });
 });
 
-describe('a start', () => {
-  it('ends when it is told to while it reads the tables', async () => {
+describe('StateMachine.load', () => {
+  it('rejects with "stopped" when aborted while reading the backend', async () => {
     const tables = memoryTables();
     const { machine, turns } = openSlow(tables);
     fill(machine);

@@ -1,4 +1,4 @@
-// Entries that write many rows: applied in many turns of the event loop, seen wholly or not at all.
+// Tests that large entries are applied over many event-loop iterations, yet atomically.
 import { describe, expect, it } from '@jest/globals';
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryTables } from '../../../store/backend/backend.js';
@@ -6,10 +6,10 @@ import { all, deleteOp, putOp, text } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { fill, keys, openSlow } from './slow-machine.js';
 
-describe('an entry that writes many rows', () => {
+describe('an entry that writes many keys', () => {
   const wipe = command(deleteOp('k', 'l'), putOp('z'));
 
-  it('takes many turns, in which readers and watchers see the state before it', async () => {
+  it('yields often, while readers and watchers still see the previous state', async () => {
     const { machine } = openSlow();
     fill(machine);
     const before = machine.reader.range(all);
@@ -30,7 +30,7 @@ describe('an entry that writes many rows', () => {
       { result: { revision: 52, responses: [{ deleted: 50 }, {}] } },
     ]);
     expect(machine.reader.range(all).count).toBe(1);
-    // Whoever came in the middle of it hears all of it, too.
+    // Watches that started during the apply also receive all its events.
     for (const each of [watch, ...late]) {
       let taken = each.take();
       while (taken === undefined) {
@@ -46,7 +46,7 @@ describe('an entry that writes many rows', () => {
     ['in one command', [command(...keys.map((key) => putOp(key)))]],
     ['in many', keys.map((key) => command(putOp(key)))],
     ['deleted one by one', [command(...keys.map((key) => deleteOp(key)))]],
-  ])('takes many turns for many small operations, too: %s', (_, commands) => {
+  ])('also yields for many small operations: %s', (_, commands) => {
     const { machine } = openSlow();
     fill(machine);
     const steps = machine.applySteps(machine.appliedIndex + 1, 1, commands);
@@ -55,7 +55,7 @@ describe('an entry that writes many rows', () => {
     expect(turnCount).toBeGreaterThan(20);
   });
 
-  it('sorts the many keys of a lease in turns, too', () => {
+  it('yields while sorting the keys of a revoked lease', () => {
     const { machine } = openSlow();
     apply(machine, { type: 'lease-grant', id: 5n, ttlSeconds: 60 });
     const many = Array.from({ length: 5_000 }, (_, index) => `k${(index * 7) % 5_000}`);
@@ -69,7 +69,7 @@ describe('an entry that writes many rows', () => {
     expect(machine.reader.range(all).count).toBe(0);
   });
 
-  it('takes away many leases in turns, too', () => {
+  it('yields while removing many leases', () => {
     const { machine } = openSlow();
     const grant = (id: number) =>
       ({ type: 'lease-grant', id: BigInt(id), ttlSeconds: 60 }) as const;
@@ -79,7 +79,7 @@ describe('an entry that writes many rows', () => {
     expect(machine.leases.size).toBe(0);
   });
 
-  it('is on disk wholly or not at all', async () => {
+  it('is persisted atomically', async () => {
     const tables = memoryTables();
     const { machine } = openSlow(tables);
     fill(machine);
@@ -94,7 +94,7 @@ describe('an entry that writes many rows', () => {
     expect(openMachine(tables).reader.range(all)).toEqual(machine.reader.range(all));
   });
 
-  it('is hashed at a revision in the middle of it once its rows are on disk', async () => {
+  it('lets HashKV at an intermediate revision complete once the entry is persisted', async () => {
     const { machine } = openSlow();
     fill(machine);
     const steps = machine.applySteps(machine.appliedIndex + 1, 1, [command(putOp('a')), wipe]);
@@ -107,7 +107,7 @@ describe('an entry that writes many rows', () => {
     expect(hash).toEqual(await machine.reader.hashKv(52));
   });
 
-  it('keeps nobody waiting who hashes when the store is closed in the middle of it', async () => {
+  it('rejects a pending HashKV when the store closes during the apply', async () => {
     const { machine } = openSlow();
     fill(machine);
     machine.applySteps(machine.appliedIndex + 1, 1, [wipe]).next();
@@ -117,7 +117,7 @@ describe('an entry that writes many rows', () => {
     await closed;
   });
 
-  it('is read from the tables in many turns by a watch that starts before it', async () => {
+  it('is read from the backend in several steps by a watch that starts before it', async () => {
     const tables = memoryTables();
     const machine = openMachine(tables);
     const many = Array.from({ length: 20_000 }, (_, index) => `k${10_000 + index}`);

@@ -1,4 +1,4 @@
-// State machines for the tests of this folder: commands in a few words, tables that can be reopened or cut off.
+// Helpers for state machine tests: command builders, and backends that can be reopened or replayed.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -41,7 +41,7 @@ export async function withLmdb(run: (open: () => Promise<Tables>) => Promise<voi
   }
 }
 
-/** Every commit that reached the tables, so that a test can go back to the moment after any of them. */
+/** Records every backend commit, so that a test can rebuild the state after any of them. */
 export function recordCommits(tables: Tables): { tables: Tables; commits: TableWrite[][] } {
   const commits: TableWrite[][] = [];
   const recording: Tables = {
@@ -61,7 +61,7 @@ export function recordCommits(tables: Tables): { tables: Tables; commits: TableW
   return { tables: recording, commits };
 }
 
-/** Lets the compactions asked for come to their end. */
+/** Advances the clock until all scheduled compactions have finished. */
 export async function finishCompaction(machine: StateMachine, clock: ManualClock): Promise<void> {
   const compaction = { isDone: false };
   void machine.compactionDone().then(() => {

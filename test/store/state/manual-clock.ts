@@ -1,4 +1,4 @@
-// A clock that moves only when told; due tasks run in the order of their times.
+// A clock that moves only when the test advances it. Due tasks run in time order.
 import type { Clock } from '../../../runtime/clock.js';
 
 export class ManualClock implements Clock {
@@ -34,7 +34,9 @@ export class ManualClock implements Clock {
     this.#nowMs = endMs;
   }
 
-  /** advance(), then lets what the tasks started come to an end. */
+  /**
+   * Advances the clock, then waits one event-loop iteration for the work that the tasks started.
+   */
   async settle(ms: number): Promise<void> {
     this.advance(ms);
     await new Promise(setImmediate);

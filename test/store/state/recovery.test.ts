@@ -1,4 +1,5 @@
-// Random histories, cut off after any commit, opened again and replayed: nothing may differ from the uncut machine.
+// Crashes random histories after each commit, then reopens and replays them. The result must equal
+// that of an uninterrupted run.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Command } from '../../../store/state/command.js';
@@ -59,12 +60,12 @@ const steps = fc.array(step.map(commandOf), { minLength: 1, maxLength: 30 });
 const pauses = fc.array(fc.nat(200), { minLength: 30, maxLength: 30 });
 
 describe('recovery', () => {
-  it('leads from any commit to the same keys, history, leases and hash', async () => {
+  it('from any commit yields the same keys, history, leases and hash', async () => {
     await fc.assert(
       fc.asyncProperty(steps, pauses, async (commands, waits) => {
         const { tables, commits } = recordCommits(memoryTables());
         const clock = new ManualClock();
-        // Most commits go to the tables in parts.
+        // Most commits are split into several backend commits.
         const flush = { intervalMs: 100, opsMax: 2_000, partOpsMax: 2 };
         const machine = openMachine(tables, { clock, compaction: pace, flush });
         for (const [i, each] of commands.entries()) {
@@ -83,7 +84,7 @@ describe('recovery', () => {
     );
   });
 
-  it('leads to the same on LMDB, closed and opened in between', async () => {
+  it('yields the same state on LMDB after a close and reopen', async () => {
     await fc.assert(
       fc.asyncProperty(steps, fc.nat(29), async (commands, at) => {
         const { state: goal } = await replayAll(memoryTables(), commands);

@@ -18,13 +18,13 @@ import { ManualClock } from './manual-clock.js';
 const hex = (data: Uint8Array): string => Buffer.from(data).toString('hex');
 const counter = fc.maxSafeNat();
 
-describe('row keys', () => {
-  it('are etcd’s: two big-endian numbers with _ between, t after a tombstone', () => {
+describe('revision keys', () => {
+  it("use etcd's format: two big-endian numbers joined by _, with a t suffix for tombstones", () => {
     expect(hex(rowKey(258, 3))).toBe('00000000000001025f0000000000000003');
     expect(hex(rowKey(1, 0, true))).toBe('00000000000000015f000000000000000074');
   });
 
-  it('come back as they went, and sort as revisions do', () => {
+  it('round-trip and sort in revision order', () => {
     fc.assert(
       fc.property(counter, counter, counter, fc.boolean(), (main, sub, other, tombstone) => {
         expect(parseRowKey(rowKey(main, sub, tombstone))).toEqual({ main, sub, tombstone });
@@ -34,8 +34,8 @@ describe('row keys', () => {
   });
 });
 
-describe('row values', () => {
-  it('are Go’s bytes: fields in order, zero values left out', () => {
+describe('stored values', () => {
+  it("match Go's protobuf encoding: fields in order, zero values omitted", () => {
     const kv = { key: bytes('k'), value: bytes('v'), createRevision: 2, modRevision: 300 };
     expect(hex(encodeKeyValue({ ...kv, version: 1, lease: 0n }))).toBe(
       '0a016b1002' + '18ac0220012a0176',
@@ -47,20 +47,20 @@ describe('row values', () => {
     expect(hex(encodeKeyValue({ ...tombstone, version: 0, lease: 0n }))).toBe('0a016b');
   });
 
-  it('write a negative lease in ten bytes, as int64 does', () => {
+  it('encode a negative lease ID as a ten-byte int64 varint', () => {
     const row = { id: -1n, ttlSeconds: 60, remainingSeconds: 0 };
     expect(hex(encodeLease(row))).toBe('08ffffffffffffffffff01' + '103c');
     expect(decodeLease(encodeLease(row))).toEqual(row);
   });
 
-  it('keep alarms with their member', () => {
+  it('round-trip alarms with their member ID', () => {
     for (const alarm of ['nospace', 'corrupt'] as const) {
       const row = { member: 0xfedc_ba98_7654_3210n, alarm };
       expect(decodeAlarm(encodeAlarm(row))).toEqual(row);
     }
   });
 
-  it('come back as they went', () => {
+  it('round-trip arbitrary key-values', () => {
     const arbitrary = fc.record({
       key: fc.uint8Array({ minLength: 1, maxLength: 200 }),
       value: fc.uint8Array({ maxLength: 300 }),
@@ -83,14 +83,14 @@ describe('row values', () => {
 });
 
 describe('crc32c', () => {
-  it('is Castagnoli’s', () => {
+  it('matches the Castagnoli check value', () => {
     expect(crc32c(0, bytes('123456789'))).toBe(0xe3069283);
     expect(crc32c(crc32c(0, bytes('1234')), bytes('56789'))).toBe(0xe3069283);
   });
 });
 
 describe('HashKV', () => {
-  it('is equal before and after the rows are removed, and on both kinds of tables', async () => {
+  it('is the same before and after physical compaction, and on both backends', async () => {
     await withLmdb(async (open) => {
       const hashes = [];
       for (const tables of [memoryTables(), await open()]) {

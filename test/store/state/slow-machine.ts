@@ -1,11 +1,12 @@
-// A state machine whose turns a test takes itself, and enough keys to need many.
+// A state machine whose deferred tasks the test runs itself, and enough keys to make it yield
+// often.
 import type { StateMachine } from '../../../store/state/state-machine.js';
 import { memoryTables } from '../../../store/backend/backend.js';
 import { putOp } from '../../contracts/operations.js';
 import { apply, command, openMachine } from './machines.js';
 import { ManualClock } from './manual-clock.js';
 
-/** A machine whose reads take a turn for each few keys, and what has to happen for the next one to come. */
+/** Opens a machine that yields every few keys, and returns it with its queue of deferred tasks. */
 export function openSlow(tables = memoryTables()) {
   const turns: (() => void)[] = [];
   const clock = new ManualClock();

@@ -25,7 +25,7 @@ import {
   withLmdb,
 } from './machines.js';
 
-/** A history with a bit of everything, one entry each. */
+/** A varied history, with one list of commands per log entry. */
 const history: readonly Command[][] = [
   [command(putOp('a', '1'), putOp('b', '1'))],
   [{ type: 'lease-grant', id: 7n, ttlSeconds: 60 }],
@@ -56,14 +56,14 @@ const stateOf = (machine: ReturnType<typeof openMachine>) => ({
 });
 
 describe('StateMachine', () => {
-  it('applies an entry once: an index it has seen is skipped', () => {
+  it('skips an entry whose index it has already applied', () => {
     const machine = openMachine(memoryTables());
     expect(machine.apply(1, 1, [command(putOp('a', '1'))])).toHaveLength(1);
     expect(machine.apply(1, 1, [command(putOp('a', '1'))])).toEqual([]);
     expect(contents(machine).kvs[0]).toMatchObject({ version: 1 });
   });
 
-  it('answers every command of an entry in order, errors in their places', () => {
+  it('returns one result or error per command, in order', () => {
     const machine = openMachine(memoryTables());
     const results = apply(
       machine,
@@ -82,16 +82,17 @@ describe('StateMachine', () => {
     ]);
   });
 
-  it('never throws for a bad command, and applies it to nothing', () => {
+  it('returns an error for an invalid command instead of throwing, and changes nothing', () => {
     const machine = openMachine(memoryTables());
-    const nothing = { type: 'none' } as unknown as Parameters<typeof command>[0]; // as: an op no one knows
+    // The cast builds an unknown operation type.
+    const nothing = { type: 'none' } as unknown as Parameters<typeof command>[0];
     const results = apply(machine, command(nothing), command(putOp('', '')));
     expect(results.map(errorOf)).toEqual(['key-not-found', 'key-not-provided']);
     expect(machine.revision).toBe(1);
     expect(machine.appliedIndex).toBe(1);
   });
 
-  it('is the same after a restart on LMDB', async () => {
+  it('has the same state after a restart on LMDB', async () => {
     await withLmdb(async (open) => {
       const machine = openMachine(await open());
       replay(machine);
@@ -104,7 +105,7 @@ describe('StateMachine', () => {
     });
   });
 
-  it('comes to the same state from any commit it is cut off after, replaying the log', async () => {
+  it('reaches the same state by replaying the log after a crash at any commit', async () => {
     const { tables, commits } = recordCommits(memoryTables());
     const clock = new ManualClock();
     const machine = openMachine(tables, { clock });
@@ -125,7 +126,7 @@ describe('StateMachine', () => {
     }
   });
 
-  it('commits in the background and says how far', async () => {
+  it('commits in the background and reports the durable index', async () => {
     const clock = new ManualClock();
     const machine = openMachine(memoryTables(), { clock });
     apply(machine, command(putOp('a', '1')));
@@ -137,7 +138,7 @@ describe('StateMachine', () => {
     expect(machine.durableIndex).toBe(1);
   });
 
-  it('commits early when much is waiting', async () => {
+  it('commits early when many operations are pending', async () => {
     const machine = openMachine(memoryTables(), {
       flush: { intervalMs: 1e9, opsMax: 10, partOpsMax: 1e9 },
     });
@@ -146,7 +147,7 @@ describe('StateMachine', () => {
     expect(machine.durableIndex).toBe(10);
   });
 
-  it('makes everything applied durable on flush, also what changed nothing', async () => {
+  it('makes every applied entry durable on flush, including no-ops', async () => {
     const machine = openMachine(memoryTables());
     apply(machine, command(putOp('a', '1')));
     const flushed = machine.flush();
@@ -158,7 +159,7 @@ describe('StateMachine', () => {
     expect(machine.durableIndex).toBe(3);
   });
 
-  it('stops for good when a commit fails', async () => {
+  it('fails permanently after a failed commit', async () => {
     const { tables } = recordCommits(memoryTables());
     const failing = { ...tables, commit: () => Promise.reject(new Error('disk full')) };
     const machine = openMachine(failing);
@@ -168,7 +169,7 @@ describe('StateMachine', () => {
     expect(machine.durableIndex).toBe(0);
   });
 
-  it('reads values that are in memory, on their way and in the tables alike', async () => {
+  it('reads values from the cache, from pending commits and from the backend', async () => {
     await withLmdb(async (open) => {
       const machine = openMachine(await open(), {
         recent: { revisionsMax: 2, bytesMax: 1e6 },
@@ -204,7 +205,7 @@ describe('StateMachine', () => {
     expect(reads).toBe(3);
   });
 
-  it('refuses what costs space under a NOSPACE alarm, and nothing else', () => {
+  it('rejects only commands that need space under a NOSPACE alarm', () => {
     const machine = openMachine(memoryTables());
     apply(machine, command(putOp('a', '1')), { type: 'lease-grant', id: 1n, ttlSeconds: 9 });
     apply(machine, { type: 'alarm', action: 'activate', alarm: 'nospace', member: 1n });
@@ -228,7 +229,7 @@ describe('StateMachine', () => {
     expect(errorOf(apply(machine, command(putOp('b', '1')))[0])).toBeUndefined();
   });
 
-  it('refuses all changes under a CORRUPT alarm, on whichever member, until every one is cleared', () => {
+  it("rejects all changes until every member's CORRUPT alarm is cleared", () => {
     const machine = openMachine(memoryTables());
     for (const member of [1n, 2n])
       apply(machine, { type: 'alarm', action: 'activate', alarm: 'corrupt', member });
@@ -247,7 +248,7 @@ describe('StateMachine', () => {
     expect(errorOf(apply(machine, command(putOp('a', '1')))[0])).toBeUndefined();
   });
 
-  it('raises the NOSPACE alarm when a write would pass the quota, and keeps it', async () => {
+  it('raises a persistent NOSPACE alarm when a write would exceed the quota', async () => {
     const store = openInMemoryStore(new ManualClock(), 10_000);
     const big = txnOf([putOp('big', 'x'.repeat(6_000))]);
     await store.txn(big);
@@ -259,7 +260,7 @@ describe('StateMachine', () => {
     expect(await codeOf(store.status())).toBe('stopped');
   });
 
-  it('grows and shrinks its size with what it holds', async () => {
+  it('tracks its size as data is added and compacted', async () => {
     const clock = new ManualClock();
     const machine = openMachine(memoryTables(), { clock });
     expect(machine.status().sizeBytes).toBe(0);
@@ -268,7 +269,8 @@ describe('StateMachine', () => {
     expect(full).toBeGreaterThan(10_000);
     expect(machine.status().keys).toBe(2);
     apply(machine, command(deleteOp('big')), command(putOp('small', 'w')));
-    expect(machine.status().keys).toBe(1); // a deleted key is none, though its rows are still there
+    // A deleted key is not counted, although its history remains.
+    expect(machine.status().keys).toBe(1);
     apply(machine, { type: 'compact', revision: machine.revision });
     await finishCompaction(machine, clock);
     expect(machine.status().sizeBytes).toBeLessThan(full / 50);
@@ -276,7 +278,7 @@ describe('StateMachine', () => {
     expect(() => apply(machine)).toThrow('after close');
   });
 
-  it('gives each watcher past its limit of watchers a clear error', async () => {
+  it('rejects watches above the watcher limit', async () => {
     const limits = { queueBatchesMax: 5, queueBytesMax: 1e6, maxWatchers: 1 };
     const machine = openMachine(memoryTables(), { watchers: limits });
     const stop = new AbortController();

@@ -42,7 +42,7 @@ describe('RaftLog', () => {
   const files = (): string[] => fs.readdirSync(folder).sort();
   const lastFile = (): string => join(folder, files().at(-1) ?? '');
 
-  it('gives back after a restart what was saved', async () => {
+  it('recovers saved entries and hard state after a restart', async () => {
     const log = open();
     expect(log.isNew).toBe(true);
     await log.save({ hardState: { term: 2, vote: 7n, commit: 0 }, entries: [entry(1, 2)] });
@@ -55,7 +55,7 @@ describe('RaftLog', () => {
     again.close();
   });
 
-  it('knows the bytes of its entries, whatever is overwritten or compacted', async () => {
+  it('tracks the size of its entries across overwrites and compactions', async () => {
     const log = open();
     const text = 'x'.repeat(100);
     await log.save({ entries: [1, 2, 3, 4].map((index) => entry(index, 1, text)) });
@@ -69,7 +69,7 @@ describe('RaftLog', () => {
     log.close();
   });
 
-  it('overwrites a conflicting tail, also after a restart', async () => {
+  it('keeps a conflicting tail overwritten after a restart', async () => {
     const log = open();
     await log.save({ entries: [entry(1, 1), entry(2, 1), entry(3, 1)] });
     await log.save({ entries: [entry(2, 2, 'new')] });
@@ -79,7 +79,7 @@ describe('RaftLog', () => {
     again.close();
   });
 
-  it('starts new files and removes those the mark covers', async () => {
+  it('rolls over to new segments and deletes compacted ones', async () => {
     const log = open();
     for (let i = 1; i <= 40; i++) {
       await log.save({ entries: [entry(i, 1, 'x'.repeat(500))] });
@@ -94,11 +94,11 @@ describe('RaftLog', () => {
     again.close();
   });
 
-  it('takes nothing that a client wrote for a frame, when a power cut has torn the last write', async () => {
+  it('does not mistake client data for a frame after a torn write', async () => {
     const log = open();
     await log.save({ entries: [entry(1, 1)] });
     const { size } = fs.statSync(lastFile());
-    // What comes after the write under way, as whoever knows the format would write it, aligned as frames are.
+    // A payload that imitates valid, aligned frames following the torn write.
     const imitation = encodeFrame(4, [], openSeed);
     const headBytes = 6;
     const data = Buffer.concat([
@@ -116,7 +116,7 @@ describe('RaftLog', () => {
     again.close();
   });
 
-  it('goes on under the identity it was begun with, whatever is asked for later', async () => {
+  it('keeps its original identity when reopened with another', async () => {
     const log = open();
     await log.save({ entries: [entry(1, 1)] });
     log.close();
@@ -126,7 +126,7 @@ describe('RaftLog', () => {
     again.close();
   });
 
-  it('forgets the entries a snapshot replaced, also those beyond it, after later segments', async () => {
+  it('discards all entries that a snapshot replaced, even after a segment rollover', async () => {
     const log = open();
     for (let i = 1; i <= 30; i++) await log.save({ entries: [entry(i, 1)] });
     const membership = { voters: [7n], learners: [] };
@@ -134,7 +134,7 @@ describe('RaftLog', () => {
     log.close();
     const again = open();
     expect([again.snapshot().index, again.lastIndex]).toEqual([20, 20]);
-    // Enough to fill the segment: the next one starts with the same mark.
+    // Fill the segment. The next one starts with the same snapshot record.
     const segment = lastFile();
     for (let term = 3; lastFile() === segment; term++)
       await again.save({ entries: [], hardState: { term, vote: 0n, commit: 20 } });
@@ -144,12 +144,12 @@ describe('RaftLog', () => {
     third.close();
   });
 
-  it('keeps what a snapshot replaces until the snapshot itself is saved, also over a new segment', async () => {
+  it('keeps replaced entries until the snapshot record is durable, even across a rollover', async () => {
     const log = open();
     for (let i = 1; i <= 10; i++) await log.save({ entries: [entry(i, 1)] });
     const kept = files().map((name) => [name, fs.readFileSync(join(folder, name))] as const);
     const membership = { voters: [7n], learners: [] };
-    // Too big for the rest of the segment: head and mark go to another one.
+    // Too large for the current segment, so the snapshot record goes to a new one.
     await log.save({
       hardState: { term: 3, vote: 0n, commit: 5 },
       snapshot: { index: 5, term: 2, membership },
@@ -160,7 +160,7 @@ describe('RaftLog', () => {
     const whole = open();
     expect([whole.snapshot().index, whole.lastIndex, whole.term(6)]).toEqual([5, 6, 3]);
     whole.close();
-    // The power went between the head of the new segment and what was to follow.
+    // Simulate a power loss just after the new segment's header was written.
     const bytes = fs.readFileSync(lastFile());
     bytes.fill(0, 16 + Math.ceil(bytes.readUInt32LE(0) / 16) * 16);
     fs.writeFileSync(lastFile(), bytes);
@@ -170,16 +170,16 @@ describe('RaftLog', () => {
     cut.close();
   });
 
-  it('cuts off a last write of which any sector is missing, and writes on', async () => {
+  it('truncates a torn last write and continues appending', async () => {
     const log = open();
     await log.save({ entries: [entry(1, 1)] });
     await log.save({ entries: [entry(2, 1, 'y'.repeat(2000))] });
     log.close();
     const whole = fs.readFileSync(lastFile());
-    const from = whole.indexOf('yyyy') - 38; // frame header 16, record head 22
+    const from = whole.indexOf('yyyy') - 38; // 16-byte frame header, 22-byte record header.
     for (let sector = Math.floor(from / 512); sector * 512 < from + 2000; sector++) {
       const torn = Buffer.from(whole);
-      // A sector the disk never got reads as zeros, but what the earlier frames put there stays.
+      // An unwritten sector reads as zeros, except for the bytes of earlier frames.
       torn.fill(0, Math.max(sector * 512, from), (sector + 1) * 512);
       if (torn.equals(whole)) continue;
       fs.writeFileSync(lastFile(), torn);
@@ -193,14 +193,14 @@ describe('RaftLog', () => {
     }
   });
 
-  it('refuses to start on damage before the last frame, naming file and offset', async () => {
+  it('fails to open on corruption before the last frame, naming the file and offset', async () => {
     const log = open();
     for (let i = 1; i <= 5; i++) await log.save({ entries: [entry(i, 1)] });
     log.close();
     const whole = fs.readFileSync(lastFile());
     const lastFrame = whole.indexOf('entry 5') - 40;
     for (let at = 0; at < lastFrame; at++) {
-      if (whole[at] === 0) continue; // padding is not covered
+      if (whole[at] === 0) continue; // Padding is not checksummed.
       const damaged = Buffer.from(whole);
       damaged[at] = (whole[at] ?? 0) ^ 0x40;
       fs.writeFileSync(lastFile(), damaged);
@@ -209,7 +209,7 @@ describe('RaftLog', () => {
     }
   });
 
-  it('refuses to start on a flipped bit in the complete last frame', async () => {
+  it('fails to open on a flipped bit in a complete last frame', async () => {
     const log = open();
     await log.save({ entries: [entry(1, 1), entry(2, 1, 'z'.repeat(600))] });
     log.close();
@@ -220,7 +220,7 @@ describe('RaftLog', () => {
     expect(open).toThrow(/checksum is wrong/);
   });
 
-  it('refuses to start when a file in the middle is gone', async () => {
+  it('fails to open when a middle segment is missing', async () => {
     const log = open();
     for (let i = 1; i <= 30; i++) await log.save({ entries: [entry(i, 1, 'x'.repeat(500))] });
     log.close();
@@ -228,7 +228,7 @@ describe('RaftLog', () => {
     expect(open).toThrow(LogCorruption);
   });
 
-  it('holds what a list of its writes holds, whatever the order of saves, overwrites and restarts', async () => {
+  it('matches a model under random appends, overwrites, compactions and restarts', async () => {
     const step = fc.oneof(
       fc.record({
         type: fc.constant('append' as const),

@@ -21,7 +21,7 @@ const revisionsIn = (tables: Tables): string[] =>
   });
 
 describe('compaction', () => {
-  it('removes exactly the rows no kept revision needs', async () => {
+  it('removes exactly the key versions that no retained revision needs', async () => {
     const clock = new ManualClock();
     const tables = memoryTables();
     const machine = openMachine(tables, { clock });
@@ -39,7 +39,7 @@ describe('compaction', () => {
     expect(revisionsIn(tables)).toEqual(['5.0', '6.0', '7.0', '8.0', '9.0t']);
   });
 
-  it('keeps a tombstone at the compacted revision until the next one', async () => {
+  it('keeps a tombstone at the compacted revision until the next compaction', async () => {
     const clock = new ManualClock();
     const tables = memoryTables();
     const machine = openMachine(tables, { clock });
@@ -55,7 +55,7 @@ describe('compaction', () => {
     expect(machine.status().keys).toBe(1);
   });
 
-  it('works in small batches with pauses, one key’s long history included', async () => {
+  it("runs in small, paced batches, even within one key's history", async () => {
     const clock = new ManualClock();
     const tables = memoryTables();
     const pace = { keysPerBatch: 3, rowsPerBatch: 10, pauseMs: 10 };
@@ -63,18 +63,18 @@ describe('compaction', () => {
     for (let i = 0; i < 95; i++) apply(machine, command(putOp('much', `${i}`)));
     apply(machine, command(deleteOp('much')), command(putOp('a', '1')));
     apply(machine, { type: 'compact', revision: machine.revision });
-    await machine.reader.hashKv(machine.revision); // made before the first batch
+    await machine.reader.hashKv(machine.revision); // Computed before the first batch.
     const sizes: number[] = [];
     for (let i = 0; i < 11; i++) {
       clock.advance(10);
       sizes.push(machine.status().sizeBytes);
     }
-    expect(new Set(sizes.slice(0, 10)).size).toBe(10); // each batch took something
+    expect(new Set(sizes.slice(0, 10)).size).toBe(10); // Each batch removed something.
     await machine.flush();
     expect(revisionsIn(tables)).toEqual(['98.0']);
   });
 
-  it('takes a further compaction while one runs', async () => {
+  it('accepts another compaction while one is running', async () => {
     const clock = new ManualClock();
     const tables = memoryTables();
     const machine = openMachine(tables, {
@@ -83,7 +83,7 @@ describe('compaction', () => {
     });
     for (let i = 0; i < 30; i++) apply(machine, command(putOp(`k${i % 3}`, `${i}`)));
     apply(machine, { type: 'compact', revision: 10 });
-    await machine.reader.hashKv(10); // made before the first batch
+    await machine.reader.hashKv(10); // Computed before the first batch.
     clock.advance(25);
     apply(machine, { type: 'compact', revision: 31 });
     await finishCompaction(machine, clock);
@@ -91,13 +91,14 @@ describe('compaction', () => {
     expect(revisionsIn(tables)).toEqual(['29.0', '30.0', '31.0']);
   });
 
-  it('goes on after a cut at any commit, and the revision never goes back (#17780)', async () => {
+  it('resumes after a crash at any commit without the revision regressing (#17780)', async () => {
     const clock = new ManualClock();
     const { tables, commits } = recordCommits(memoryTables());
     const pace = { keysPerBatch: 1, rowsPerBatch: 2, pauseMs: 100 };
     const machine = openMachine(tables, { clock, compaction: pace });
     for (let i = 0; i < 12; i++) apply(machine, command(putOp(`k${i % 4}`, `${i}`)));
-    // The newest rows are tombstones that go as well: only the marks know the revision then.
+    // The newest entries are tombstones that are removed too, so only the compaction metadata
+    // records the revision.
     apply(machine, command(deleteOp('k', 'l')));
     apply(
       machine,
@@ -133,7 +134,7 @@ describe('compaction', () => {
       const machine = openMachine(await open());
       for (let i = 0; i < 20; i++) apply(machine, command(putOp('a', `${i}`)));
       apply(machine, { type: 'compact', revision: 21 });
-      await machine.close(); // before its clock moved
+      await machine.close(); // Before any batch has run.
       const clock = new ManualClock();
       const tables = await open();
       const again = openMachine(tables, { clock });
@@ -147,14 +148,14 @@ describe('compaction', () => {
     });
   });
 
-  it('leaves HashKV at its revision as it was, and so at the ones before', async () => {
+  it('preserves HashKV at this and earlier compaction revisions', async () => {
     const clock = new ManualClock();
     const machine = openMachine(memoryTables(), { clock });
     for (let i = 0; i < 20; i++) apply(machine, command(putOp(`k${i % 3}`, `${i}`)));
     apply(machine, command(deleteOp('k1')));
     const before = [await machine.reader.hashKv(8), await machine.reader.hashKv(22)];
     apply(machine, { type: 'compact', revision: 8 });
-    // Asked for while the rows are about to go, as after they went.
+    // The hash is the same before and after the old versions are removed.
     expect(await machine.reader.hashKv(8)).toEqual(before[0]);
     apply(machine, { type: 'compact', revision: 22 });
     await finishCompaction(machine, clock);
@@ -168,7 +169,7 @@ describe('compaction', () => {
     await expect(machine.reader.hashKv(9)).rejects.toMatchObject({ code: 'compacted' });
   });
 
-  it('answers who waits for it when the store closes first', async () => {
+  it('resolves waiters when the store closes first', async () => {
     const machine = openMachine(memoryTables());
     apply(machine, command(putOp('a', '1')), { type: 'compact', revision: 2 });
     const done = machine.compactionDone();
@@ -180,7 +181,7 @@ describe('compaction', () => {
 describe('AutoCompaction', () => {
   const minute = 60_000;
 
-  it('by revision keeps the last so many, asked every five minutes', () => {
+  it('in revision mode retains the latest revisions and checks every five minutes', () => {
     const policy = new AutoCompaction({ mode: 'revision', retentionRevisions: 100 }, 0);
     expect(policy.checkEveryMs).toBe(5 * minute);
     expect(policy.check(0, 100)).toBeUndefined();
@@ -190,7 +191,7 @@ describe('AutoCompaction', () => {
     expect(policy.check(15 * minute, 251)).toBe(151);
   });
 
-  it('periodically compacts at what was current one retention ago', () => {
+  it('in periodic mode compacts to the revision of one retention period ago', () => {
     const policy = new AutoCompaction({ mode: 'periodic', retentionMs: 10 * minute }, 0);
     expect(policy.checkEveryMs).toBe(minute);
     const compactions: string[] = [];
@@ -203,7 +204,7 @@ describe('AutoCompaction', () => {
     expect(compactions).toEqual(['10: 100', '20: 110', '30: 120']);
   });
 
-  it('with a long retention compacts hourly after the first wait', () => {
+  it('with a long retention compacts hourly after the first period', () => {
     const policy = new AutoCompaction({ mode: 'periodic', retentionMs: 180 * minute }, 0);
     const compactions: string[] = [];
     for (let at = 0; at <= 300; at += 6) {
@@ -215,7 +216,7 @@ describe('AutoCompaction', () => {
     expect(compactions).toEqual(['180: 1', '240: 61', '300: 121']);
   });
 
-  it('asks again at the next check when the compaction did not go through, and rests when nothing was written', () => {
+  it('retries a failed compaction at the next check, and skips when nothing was written', () => {
     const policy = new AutoCompaction({ mode: 'periodic', retentionMs: 10 * minute }, 0);
     for (let at = 0; at < 10; at++) policy.check(at * minute, 50);
     expect(policy.check(10 * minute, 50)).toBe(50);

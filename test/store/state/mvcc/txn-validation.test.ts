@@ -1,4 +1,4 @@
-// What transactions may write is shown in test/contracts/txn-cases.ts; this is about very large ones.
+// Tests validation of very large txns. test/contracts/txn-cases.ts covers the general rules.
 import { expect, it } from '@jest/globals';
 import type { Op } from '../../../../store/index.js';
 import { checkTxn } from '../../../../store/state/mvcc/txn-validation.js';
@@ -6,7 +6,7 @@ import { deleteOp, putOp, txnOf } from '../../../contracts/operations.js';
 
 const names = Array.from({ length: 30_000 }, (_, index) => `key-${index}`);
 
-it('finds the one key of 60,000 that is written twice, however deep it lies', () => {
+it('checkTxn finds one duplicate key among 60,000 operations nested 300 deep', () => {
   const plain = names.flatMap((name) => [putOp(name), deleteOp(`${name}-old`)]);
   const nest = (ops: Op[], depth: number): Op[] =>
     depth === 0

@@ -15,8 +15,8 @@ function openSmall(clock = new ManualClock()) {
   return { clock, machine: openMachine(memoryTables(), { clock, recent, watchers: small }) };
 }
 
-describe('a watcher that does not pull', () => {
-  it('keeps a bounded queue, then catches up from memory and tables in order', async () => {
+describe('a slow watcher', () => {
+  it('has a bounded queue, then catches up in order from the cache and the backend', async () => {
     const { machine } = openSmall();
     const stop = new AbortController();
     const watch = machine.watch(all, stop.signal);
@@ -32,7 +32,7 @@ describe('a watcher that does not pull', () => {
     stop.abort();
   });
 
-  it('is cancelled when what it has not queued is compacted, after what it has', async () => {
+  it('receives its queued events, then is canceled if the rest were compacted', async () => {
     const { machine } = openSmall();
     const watch = machine.watch(all, new AbortController().signal);
     for (let i = 0; i < 10; i++) apply(machine, command(putOp('k', `${i}`)));
@@ -44,7 +44,7 @@ describe('a watcher that does not pull', () => {
     expect(machine.status().watchers).toBe(0);
   });
 
-  it('goes on when the compaction stops at its position', async () => {
+  it('continues if the compaction stops at its position', async () => {
     const { machine } = openSmall();
     const watch = machine.watch(all, new AbortController().signal);
     for (let i = 0; i < 10; i++) apply(machine, command(putOp('k', `${i}`)));
@@ -56,7 +56,7 @@ describe('a watcher that does not pull', () => {
 });
 
 describe('a watch with previous values', () => {
-  it('takes several turns over a long revision, and has it whole', async () => {
+  it('yields while reading a large revision and delivers it in one batch', async () => {
     const machine = openMachine(memoryTables());
     const keys = Array.from({ length: 3_000 }, (_, index) => `k${index}`);
     for (const value of ['old', 'new'])
@@ -69,7 +69,7 @@ describe('a watch with previous values', () => {
     await watch.return();
   });
 
-  it('leaves none of them behind in memory', async () => {
+  it('does not retain the previous values in memory', async () => {
     await withLmdb(async (open) => {
       const machine = openMachine(await open(), { recent: { revisionsMax: 5, bytesMax: 1e6 } });
       apply(machine, command(putOp('k', 'v'.repeat(1_000))));
@@ -87,7 +87,7 @@ describe('a watch with previous values', () => {
 });
 
 describe('a watch from history', () => {
-  it('sees writes made between its pulls once', async () => {
+  it('sees each concurrent write exactly once', async () => {
     const { machine } = openSmall();
     for (let i = 0; i < 9; i++) apply(machine, command(putOp('k', `${i}`)));
     await machine.flush();
@@ -100,7 +100,7 @@ describe('a watch from history', () => {
     await watch.return();
   });
 
-  it('starts at a delete whose other rows compaction has removed (#18089)', async () => {
+  it('can start at a delete whose earlier versions were compacted (#18089)', async () => {
     const { machine, clock } = openSmall();
     apply(machine, command(putOp('a', '1')), command(deleteOp('a')));
     for (let i = 0; i < 9; i++) apply(machine, command(putOp('k', `${i}`)));
@@ -138,7 +138,7 @@ describe('a watch from history', () => {
 });
 
 describe('IntervalIndex', () => {
-  it('finds what a walk over all ranges finds, whatever is added and removed', () => {
+  it('matches a linear scan under random additions and removals', () => {
     const key = fc.constantFrom('', 'a', 'aa', 'ab', 'b', 'c', '\xff', '\0').map(bytes);
     const range = fc.tuple(key, key).map(([start, end]) => textRange(start, end));
     const change = fc.record({ range, isRemoval: fc.boolean(), at: fc.nat() });
