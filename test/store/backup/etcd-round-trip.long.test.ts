@@ -113,7 +113,7 @@ describeWithEtcd('migration between etcd and frontdesk', () => {
     expect(await refusal()).toContain('stop that etcd first');
     await ctl(source.endpoint, 'put', 'a', 'second');
     await source.kill();
-    expect(await refusal()).toMatch(/has \d writes? that its database has not seen/);
+    expect(await refusal()).toMatch(/has \d writes? that (was|were) not applied to its database/);
     await source.restart();
     await source.terminate();
     const desk = await start(frontdeskEtcd, dataDir);
