@@ -55,7 +55,7 @@ export function nextFault(members: Members, leader: number, random: Random): Fau
       end: () => restart(victim),
     },
     {
-      name: `stop m${victim + 1} in order`,
+      name: `stop m${victim + 1} gracefully`,
       begin: () => members.kill(victim, 'SIGTERM'),
       end: () => restart(victim),
     },
@@ -83,12 +83,12 @@ export function nextFault(members: Members, leader: number, random: Random): Fau
       end: heal,
     },
     {
-      name: `nothing leaves m${victim + 1}`,
+      name: `block traffic from m${victim + 1}`,
       begin: cut(others(victim).map((one) => [victim, one] as const)),
       end: heal,
     },
     {
-      name: `nothing reaches m${victim + 1}`,
+      name: `block traffic to m${victim + 1}`,
       begin: cut(others(victim).map((one) => [one, victim] as const)),
       end: heal,
     },

@@ -30,7 +30,7 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 const faults: string[] = [];
 const members = await Members.start(Number(values.members), (member, log) => {
-  faults.push(`m${member + 1} ended by itself: ${log.slice(-1500)}`);
+  faults.push(`m${member + 1} exited unexpectedly: ${log.slice(-1500)}`);
 });
 say(`chaos: ${members.size} members, ${values.seconds} s, seed ${seed}`);
 const stores = await Promise.all(

@@ -90,7 +90,7 @@ export class Client {
     const member = this.#parts.access.pick(this.#random);
     if (member === undefined) return;
     const wish = this.#workload.next(this.#known);
-    this.#parts.world.trace(`${this.name} asks ${String(member)}: ${wish.type}`);
+    this.#parts.world.trace(`${this.name} sends to ${String(member)}: ${wish.type}`);
     if (wish.type === 'range') await this.#read(member, wish.query);
     else if (wish.type === 'lease-renew') await this.#renew(member, wish.id);
     else await this.#write(member, wish);
@@ -152,11 +152,11 @@ export class Client {
     ask: (store: ClientStore) => Promise<T>,
   ): Promise<{ type: 'done'; value: T } | { type: 'error'; error: Error }> {
     const { world, access } = this.#parts;
-    const what = `${this.name} hears from ${String(member)}`;
+    const what = `${this.name} got a response from ${String(member)}`;
     let cancel = (): void => undefined;
     const late = new Promise<never>((_, reject) => {
       cancel = world.schedule(this.#options.timeoutMs, () => {
-        reject(new Error('no answer in time'));
+        reject(new Error('request timed out'));
       });
     });
     try {
@@ -177,7 +177,7 @@ export class Client {
     if (codeOf(error) !== 'compacted') return;
     const { compactRevision } = this.#parts.reference.state;
     if (revision >= compactRevision)
-      throw new Error(`${this.name}: ${revision} is refused as compacted at ${compactRevision}`);
+      throw new Error(`${this.name}: ${revision} was rejected as compacted at ${compactRevision}`);
   }
 
   #learn(revision: number, result: RangeResult): void {

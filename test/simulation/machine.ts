@@ -125,14 +125,14 @@ export class Machine {
     await node.replica.removed;
     if (this.life !== life) return;
     this.isRemoved = true;
-    this.#end('is out of the cluster');
+    this.#end('was removed from the cluster');
   }
 
   /** Handles a fatal error, which is expected after a disk fault and is a bug at any other time. */
   #failed(life: Life, error: unknown): void {
     if (!life.process.isAlive) return;
     const code = diskErrorOf(error);
-    this.#end(`gives up: ${asError(error).message}`);
+    this.#end(`fatal error: ${asError(error).message}`);
     if (code === '') this.#world.fail(error);
     // After a failed fsync even the kernel does not know the disk's contents, so reboot the
     // machine.

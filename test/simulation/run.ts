@@ -108,7 +108,7 @@ class Simulation {
     const drawnMs = random.pick([200, 400, 800]) ?? 400;
     const { kinds = drawnKinds, everyMs = drawnMs } = focus;
     if (focus.network) this.#cluster.network.faults = focus.network;
-    world.trace(`${founders} founders; ${kinds.join(', ')}; each ${everyMs} ms`);
+    world.trace(`${founders} initial members; ${kinds.join(', ')}; each ${everyMs} ms`);
     this.#cluster.startAll();
     this.#faults = new Faults(world, this.#cluster, { kinds, everyMs });
     const parts = {
@@ -161,7 +161,7 @@ class Simulation {
   /** Liveness: once the faults stop, every client is served. */
   async #recover(): Promise<void> {
     const world = this.#world;
-    world.trace('everything is mended');
+    world.trace('all faults healed');
     this.#faults.heal();
     const before = this.#clients.map(({ answered }) => answered);
     const isServed = (): boolean =>

@@ -251,7 +251,7 @@ describe('LeaseSafety', () => {
     const grant: Command = { type: 'lease-grant', id: 7n, ttlSeconds: 2 };
     expect(() => {
       leases.checkAllGone(referenceOf(grant, put('a', '1', 7n)).state);
-    }).toThrow(/nobody renews/);
+    }).toThrow(/unrenewed leases/);
   });
 });
 

@@ -43,9 +43,9 @@ export class LeaseSafety {
    * Checks that every lease has expired. Call it long after the last renewal, with a stable leader.
    */
   checkAllGone({ leases, keys }: ModelState): void {
-    assert.deepEqual([...leases], [], 'leases that nobody renews are ended');
+    assert.deepEqual([...leases], [], 'unrenewed leases must expire');
     const held = [...keys].filter(([, { lease }]) => lease !== 0n).map(([key]) => key);
-    assert.deepEqual(held, [], 'keys go with their lease');
+    assert.deepEqual(held, [], 'keys must be deleted with their lease');
   }
 
   #lease(id: bigint): KnownLease {

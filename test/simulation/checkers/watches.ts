@@ -80,7 +80,7 @@ function checkPrevious(
   const before = reference.stateAt(revision - 1).keys.get(key);
   const expected = before && keyValueText(toKeyValue([key, before]));
   if (prevKv) {
-    assert.ok(query.prevKv, `${name}: a previous value nobody asked for`);
+    assert.ok(query.prevKv, `${name}: unrequested previous value`);
     assert.equal(keyValueText(prevKv), expected, `${name}: previous value at ${revision}`);
   } else if (query.prevKv && expected !== undefined) {
     const isCompacted = revision - 1 < reference.state.compactRevision;

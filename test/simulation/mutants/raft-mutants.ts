@@ -25,8 +25,8 @@ function quorum(voters: readonly bigint[], indexOf: (voter: bigint) => number): 
 
 export const raftMutants: readonly Mutant[] = [
   {
-    name: 'promises before the save',
-    how: 'append replies and votes leave before what they promise is on disk',
+    name: 'responds before the save',
+    how: 'append responses and votes are sent before their state is persisted',
     install: () =>
       patch(
         Raft.prototype,
@@ -56,7 +56,7 @@ export const raftMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'votes without a look at the log',
+    name: 'votes without checking the log',
     how: 'a vote is granted to a candidate whose log is behind (Raft §5.4.1)',
     install: () => patch(ReplicatedLog.prototype, 'isUpToDate', () => () => true),
   },

@@ -10,7 +10,7 @@ import { patch, type Mutant } from './patch.js';
 
 export const serviceMutants: readonly Mutant[] = [
   {
-    name: 'a leader reads without asking',
+    name: 'a leader skips ReadIndex',
     how: 'no heartbeat round before a linearizable read on the leader',
     focus: { founders: 3, kinds: ['partition', 'one-way cut'], everyMs: 400 },
     install: () =>
@@ -24,8 +24,8 @@ export const serviceMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'a leader without CheckQuorum reads without asking',
-    how: 'as before, and it never steps down by itself',
+    name: 'a leader without CheckQuorum skips ReadIndex',
+    how: 'the leader skips the heartbeat round before a read and never steps down',
     focus: { founders: 3, kinds: ['partition'], everyMs: 400 },
     install: () => {
       const undo = [
@@ -59,7 +59,7 @@ export const serviceMutants: readonly Mutant[] = [
   },
   {
     name: 'comparisons are made before proposing',
-    how: 'a txn is decided on the state of the member asked, not on that of its place in the log',
+    how: 'a txn is evaluated against the state of the receiving member, not at its log position',
     install: () =>
       patch(
         Replica.prototype,
@@ -80,8 +80,8 @@ export const serviceMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'answers tell the revision of the reply',
-    how: 'who granted or revoked a lease is told how far the store is when the answer leaves, not when it was applied',
+    name: 'responses report the current revision',
+    how: 'lease grants and revocations report the revision at response time, not at apply time',
     focus: { founders: 3, kinds: ['slow disk'], everyMs: 100 },
     install: () =>
       patch(
@@ -96,7 +96,7 @@ export const serviceMutants: readonly Mutant[] = [
   },
   {
     name: 'forwarded requests are sent twice',
-    how: 'the transport sends a batch to the leader again without knowing what became of it',
+    how: 'the transport sends a batch to the leader again without knowing its outcome',
     install: () =>
       patch(
         Network.prototype,
@@ -115,8 +115,8 @@ export const serviceMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'a forwarded request is taken in any term',
-    how: 'a leader takes a batch that was meant for it in an earlier term, when its sender has given it to another already',
+    name: 'a forwarded request is accepted in any term',
+    how: 'a leader accepts a batch from an earlier term that the sender has already retried elsewhere',
     focus: { founders: 3, kinds: ['one-way cut', 'slow link', 'transfer'], everyMs: 150 },
     install: () =>
       patch(
@@ -129,7 +129,7 @@ export const serviceMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'leases end by who used to lead',
+    name: 'a former leader expires leases',
     how: 'an expiry is proposed without proof of leadership, and forwarded to the next leader',
     focus: { founders: 3, kinds: ['pause', 'partition'], everyMs: 400 },
     install: () => {
@@ -157,7 +157,7 @@ export const serviceMutants: readonly Mutant[] = [
   },
   {
     name: 'a renewal leaves the checkpoint',
-    how: 'what is noted for the next leader is not cleared before a renewal is acknowledged',
+    how: 'the lease checkpoint is not cleared before a renewal is acknowledged',
     focus: {
       founders: 3,
       kinds: ['slow disk', 'kill'],
@@ -168,7 +168,7 @@ export const serviceMutants: readonly Mutant[] = [
     install: () => patch(Leases.prototype, 'hasCheckpoint', () => () => false),
   },
   {
-    name: 'a new leader does not give leases their time anew',
+    name: 'a new leader does not refresh lease TTLs',
     how: 'deadlines count from before the leader was elected',
     install: () =>
       patch(
@@ -195,8 +195,8 @@ export const serviceMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'progress marks come too early',
-    how: 'a mark names a revision whose events may still be on their way',
+    name: 'progress notifications are sent too early',
+    how: 'a notification reports a revision whose events may not have been delivered',
     install: () =>
       patch(
         Watcher.prototype,

@@ -49,7 +49,7 @@ export const storageMutants: readonly Mutant[] = [
     install: () => patchFile(() => ({ sync: () => Promise.resolve() })),
   },
   {
-    name: 'nobody waits for the fsync',
+    name: 'the fsync is not awaited',
     how: 'a save counts as done while its sync is under way (etcd-io/etcd#14370)',
     install: () =>
       patch(
@@ -64,7 +64,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'fsync errors are ignored',
-    how: 'a sync that failed is taken for one that worked',
+    how: 'a failed fsync is treated as successful',
     focus: { kinds: ['sync error', 'blackout'], everyMs: 200 },
     install: () => patchFile((file) => ({ sync: () => file.sync().catch(() => undefined) })),
   },
@@ -129,8 +129,8 @@ export const storageMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'a snapshot counts before the log has its mark',
-    how: 'received tables take the place of the old ones before the log says so',
+    name: 'a snapshot is installed before the WAL records it',
+    how: 'the received backend replaces the old one before the snapshot record is durable',
     focus: { kinds: ['add learner', 'power at a disk operation', 'blackout'], everyMs: 150 },
     install: () =>
       patch(
@@ -151,8 +151,8 @@ export const storageMutants: readonly Mutant[] = [
       ),
   },
   {
-    name: 'the torn end of the log is left there',
-    how: 'what a power cut left of a write is not zeroed before writing on',
+    name: 'the torn tail of the WAL is not cleared',
+    how: 'the remains of a torn write are not zeroed before appending',
     focus: { kinds: ['power at a disk operation', 'power', 'blackout'], everyMs: 150 },
     install: () => patchFile(() => ({ zeroFrom: () => undefined })),
   },
