@@ -10,6 +10,7 @@ export interface ServedResource {
   readonly singular: string;
   readonly kind: string;
   readonly shortNames: readonly string[];
+  readonly categories: readonly string[];
   readonly namespaced: boolean;
 }
 
@@ -21,11 +22,15 @@ interface ResourceList {
     readonly kind: string;
     readonly namespaced: boolean;
     readonly shortNames?: readonly string[];
+    readonly categories?: readonly string[];
   }[];
 }
 
 interface GroupList {
-  readonly groups: readonly { readonly preferredVersion: { readonly groupVersion: string } }[];
+  readonly groups: readonly {
+    readonly preferredVersion: { readonly groupVersion: string };
+    readonly versions: readonly { readonly groupVersion: string }[];
+  }[];
 }
 
 export class ResourceNames {
@@ -36,19 +41,40 @@ export class ResourceNames {
     this.#client = client;
   }
 
-  /** Resolves `pods`, `po`, `Pod` or `deployments.apps`. The core group is searched first. */
+  /**
+   * Resolves `pods`, `po`, `Pod`, `deployments.apps` or `deployments.v1.apps`. The core group is
+   * searched first.
+   */
   async ofWord(word: string): Promise<ServedResource> {
     if (word.includes(',')) throw new UsageError(`one resource type at a time, not ${word}`);
-    const [name = '', ...groupParts] = word.toLowerCase().split('.');
-    const group = groupParts.join('.');
-    for (const groupVersion of await this.#preferredVersions()) {
-      if (group !== '' && groupVersion.split('/')[0] !== group) continue;
-      const found = (await this.#list(groupVersion)).find((resource) => isNamed(resource, name));
-      if (found !== undefined) return found;
+    const [name = '', ...qualifier] = word.toLowerCase().split('.');
+    const known: string[] = [];
+    const failures: string[] = [];
+    for await (const resource of this.#discover(qualifier.join('.'), failures)) {
+      if (isNamed(resource, name)) return resource;
+      known.push(resource.plural);
     }
-    const known = (await Promise.all(this.#lists.values())).flat().map(({ plural }) => plural);
-    const advice = didYouMean(name, known);
+    const advice =
+      failures.length > 0
+        ? `; discovery failed for ${failures.join(', ')}`
+        : didYouMean(name, known);
     throw new UsageError(`the server has no resource type ${JSON.stringify(word)}${advice}`);
+  }
+
+  /** Like `ofWord`, but also expands a category such as `all`. */
+  async ofWordOrCategory(word: string): Promise<readonly ServedResource[]> {
+    try {
+      return [await this.ofWord(word)];
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      const members = new Map<string, ServedResource>();
+      for await (const resource of this.#discover('', [])) {
+        const key = shownName(resource, '');
+        if (resource.categories.includes(word) && !members.has(key)) members.set(key, resource);
+      }
+      if (members.size === 0) throw error;
+      return [...members.values()];
+    }
   }
 
   async ofKind(apiVersion: string, kind: string): Promise<ServedResource> {
@@ -72,10 +98,24 @@ export class ResourceNames {
     this.#lists.delete(apiVersion);
   }
 
-  async #preferredVersions(): Promise<string[]> {
+  /**
+   * Yields the resources of `GROUP` or `VERSION.GROUP`, or of all groups if `qualifier` is empty.
+   * A group's preferred version comes first, but it need not contain all of the group's resources.
+   * An unavailable version, such as a stopped metrics server's, is added to `failures` and skipped.
+   */
+  async *#discover(qualifier: string, failures: string[]): AsyncGenerator<ServedResource> {
     // Safe because the discovery API defines this shape.
     const { groups } = (await this.#client.json({ path: '/apis' })) as GroupList;
-    return ['v1', ...groups.map((group) => group.preferredVersion.groupVersion)];
+    const versions = groups.flatMap((group) => [group.preferredVersion, ...group.versions]);
+    for (const groupVersion of new Set(['v1', ...versions.map((entry) => entry.groupVersion)])) {
+      const { group, version } = parseApiVersion(groupVersion);
+      if (!['', group, `${version}.${group}`].includes(qualifier)) continue;
+      yield* await this.#list(groupVersion).catch((error: unknown) => {
+        if (!(error instanceof ServerError) || groupVersion === 'v1') throw error;
+        failures.push(`${groupVersion} (${error.message})`);
+        return [];
+      });
+    }
   }
 
   #list(groupVersion: string): Promise<readonly ServedResource[]> {
@@ -92,12 +132,13 @@ export class ResourceNames {
     const document = (await this.#client.json({ path: rootOf(groupVersion) })) as ResourceList;
     return document.resources
       .filter(({ name }) => !name.includes('/'))
-      .map(({ name, singularName, kind, namespaced, shortNames = [] }) => ({
+      .map(({ name, singularName, kind, namespaced, shortNames = [], categories = [] }) => ({
         groupVersion,
         plural: name,
         singular: singularName === '' ? kind.toLowerCase() : singularName,
         kind,
         shortNames,
+        categories,
         namespaced,
       }));
   }

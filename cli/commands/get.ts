@@ -1,8 +1,18 @@
 // frontdesk get and watch. They print the server's tables, or objects as YAML, JSON or names.
-import type { ClientArguments } from '../client/flags.js';
+import { UsageError } from '../../apiserver/flags/config.js';
+import { ApiClient, ServerError } from '../client/api-client.js';
+import { parseClientArguments, type ClientArguments } from '../client/flags.js';
+import { reportError } from '../client/manifests.js';
 import { documentOf, textOf, withoutManagedFields } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
-import { pathOf, shownName } from '../client/rest-mapper.js';
+import {
+  checkName,
+  pathOf,
+  ResourceNames,
+  shownName,
+  splitResourceAndName,
+  type ServedResource,
+} from '../client/rest-mapper.js';
 import { TablePrinter, type Table } from '../output/table.js';
 import { readWanted, type Wanted } from '../client/resource-args.js';
 import { parseOwnJson } from '../../apiserver/apimachinery/json/json.js';
@@ -21,12 +31,39 @@ interface Listed {
 const parseResponse = (body: string): Listed => parseOwnJson(body) as Listed;
 
 export async function get(argv: readonly string[]): Promise<number> {
-  const wanted = await readWanted('get', argv);
-  const { client, flags } = wanted;
-  if (flags.watch === true) await listAndWatch(wanted, false);
-  else process.stdout.write(await formatCurrent(wanted));
-  client.close();
-  return 0;
+  const { flags, words } = parseClientArguments('get', argv);
+  if (flags.watch === true) {
+    const wanted = await readWanted('get', argv);
+    await listAndWatch(wanted, false);
+    wanted.client.close();
+    return 0;
+  }
+  const requested = parseResourceArguments(words);
+  const client = await ApiClient.open(flags.kubeconfig);
+  try {
+    const resources = new ResourceNames(client);
+    const namespace =
+      flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
+    const targets: Wanted[] = [];
+    for (const [word, name] of requested) {
+      for (const resource of await resources.ofWordOrCategory(word))
+        targets.push({ client, resource, name, namespace, flags });
+    }
+    return await printCurrent(targets, flags);
+  } finally {
+    client.close();
+  }
+}
+
+/** Parses `RESOURCE[,RESOURCE...] [NAME...]` or `RESOURCE/NAME...`. */
+function parseResourceArguments(words: readonly string[]): [resource: string, name?: string][] {
+  const [first = '', ...names] = words;
+  if (first === '') throw new UsageError('specify the resource to get: RESOURCE [NAME]');
+  if (first.includes('/')) return words.map(splitResourceAndName);
+  for (const name of names) checkName(name);
+  const resources = first.split(',');
+  if (names.length === 0) return resources.map((resource) => [resource]);
+  return resources.flatMap((resource) => names.map((name): [string, string] => [resource, name]));
 }
 
 export async function watch(argv: readonly string[]): Promise<number> {
@@ -42,31 +79,72 @@ const shownObject = (object: unknown, flags: Wanted['flags']): unknown =>
 const isTable = (output: Output): boolean =>
   output === undefined || output === 'table' || output === 'wide';
 
-async function formatCurrent({
-  client,
-  resource,
-  name,
-  namespace,
-  flags,
-}: Wanted): Promise<string> {
+interface Result {
+  readonly target: Wanted;
+  readonly response: Listed;
+}
+
+/** Resolves to the exit code. As in kubectl, a target that fails does not hide the others. */
+async function printCurrent(targets: readonly Wanted[], flags: Wanted['flags']): Promise<number> {
   const { output, selector } = flags;
   const query = new URLSearchParams(selector === undefined ? {} : { labelSelector: selector });
-  const path = `${pathOf(resource, namespace, name)}?${query.toString()}`;
   const accept = isTable(output) ? tableMediaType : 'application/json';
-  const { body } = await client.send({ path, accept });
-  const response = parseResponse(body);
+  const results: Result[] = [];
+  for (const target of targets) {
+    const path = `${pathOf(target.resource, target.namespace, target.name)}?${query.toString()}`;
+    try {
+      const { body } = await target.client.send({ path, accept });
+      results.push({ target, response: parseResponse(body) });
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error;
+      reportError(error);
+    }
+  }
+  const [first] = results;
+  if (first === undefined) return 1;
   if (output === 'yaml' || output === 'json') {
-    const items = itemsOf(response)?.map((item) => shownObject(item, flags));
-    return textOf(items ? { ...response, items } : shownObject(response, flags), output, true);
+    const items = results
+      .flatMap(({ response }) => itemsOf(response) ?? [response])
+      .map((item) => shownObject(item, flags));
+    const list = targets.length > 1 ? { apiVersion: 'v1', kind: 'List' } : first.response;
+    const isOneObject = targets.length === 1 && first.target.name !== undefined;
+    process.stdout.write(textOf(isOneObject ? items[0] : { ...list, items }, output, true));
+  } else if (output === 'name') process.stdout.write(results.map(formatNames).join(''));
+  else {
+    const showKinds = targets.some(({ resource }) => resource !== first.target.resource);
+    process.stdout.write(formatTables(results, output, showKinds));
   }
-  if (output === 'name') {
-    const objects = response.items ?? [response];
-    return objects.map(({ metadata }) => `${shownName(resource, metadata?.name ?? '')}\n`).join('');
+  return results.length === targets.length ? 0 : 1;
+}
+
+const formatNames = ({ target, response }: Result): string =>
+  (response.items ?? [response])
+    .map(({ metadata }) => `${shownName(target.resource, metadata?.name ?? '')}\n`)
+    .join('');
+
+/** Formats one table per resource. `showKinds` prefixes each name with its kind. */
+function formatTables(results: readonly Result[], output: Output, showKinds: boolean): string {
+  const tables = new Map<ServedResource, Table>();
+  for (const { target, response } of results) {
+    const { resource } = target;
+    // Safe because the Accept header requested a Table.
+    const { columnDefinitions, rows } = response as Table;
+    if (rows.length === 0) continue;
+    const nameColumn = showKinds ? columnDefinitions.findIndex(({ name }) => name === 'Name') : -1;
+    const shownRows = rows.map((row) => ({
+      ...row,
+      cells: row.cells.map((cell, index) =>
+        index === nameColumn ? shownName(resource, String(cell)) : cell,
+      ),
+    }));
+    const earlierRows = tables.get(resource)?.rows ?? [];
+    tables.set(resource, { columnDefinitions, rows: [...earlierRows, ...shownRows] });
   }
-  // Safe because the Accept header requested a Table.
-  const table = response as Table;
-  if (table.rows.length === 0) return 'No resources found\n';
-  return tablePrinter({ resource, namespace, output }).print(table);
+  if (tables.size === 0) return 'No resources found\n';
+  const namespace = results[0]?.target.namespace;
+  return [...tables]
+    .map(([resource, table]) => tablePrinter({ resource, namespace, output }).print(table))
+    .join('\n');
 }
 
 const tablePrinter = (

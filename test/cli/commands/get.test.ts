@@ -1,0 +1,85 @@
+import { expect, it } from '@jest/globals';
+import { ServerError } from '../../../cli/client/api-client.js';
+import { ResourceNames } from '../../../cli/client/rest-mapper.js';
+import { configMap, useCli } from '../in-process.js';
+
+const crd = (kind: string, ...versions: string[]) => ({
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: `${kind.toLowerCase()}s.bakery.test` },
+  spec: {
+    group: 'bakery.test',
+    scope: 'Namespaced',
+    names: { kind, plural: `${kind.toLowerCase()}s`, categories: ['all'] },
+    versions: versions.map((name, index) => ({
+      name,
+      served: true,
+      storage: index === 0,
+      schema: { openAPIV3Schema: { type: 'object' } },
+    })),
+  },
+});
+
+const cli = useCli({
+  objects: [
+    configMap('a'),
+    configMap('b'),
+    crd('Cake', 'v1', 'v1alpha1'),
+    crd('Pie', 'v1alpha1'),
+    { apiVersion: 'bakery.test/v1', kind: 'Cake', metadata: { name: 'a' } },
+    { apiVersion: 'bakery.test/v1alpha1', kind: 'Pie', metadata: { name: 'apple' } },
+  ],
+});
+
+it.each([
+  ['cm a b', 'configmap/a configmap/b'],
+  ['cm/b cake/a', 'configmap/b cake.bakery.test/a'],
+  ['cm,cakes a', 'configmap/a cake.bakery.test/a'],
+  ['pies,cakes', 'pie.bakery.test/apple cake.bakery.test/a'],
+  ['all', 'service/kubernetes cake.bakery.test/a pie.bakery.test/apple'],
+])('get %s prints each object once', async (args, names) => {
+  const result = await cli.run('get', ...args.split(' '), '-o', 'name');
+  expect(result).toEqual({ code: 0, stdout: `${names.replaceAll(' ', '\n')}\n`, stderr: '' });
+});
+
+it('get prints one table per resource, and omits empty ones', async () => {
+  expect((await cli.run('get', 'cm', 'a', 'b')).stdout).toMatch(/^NAME .*\na .*\nb .*\n$/);
+  expect((await cli.run('get', 'cakes,pods,pies')).stdout).toMatch(
+    /^NAME .*\ncake.bakery.test\/a .*\n\nNAME .*\npie.bakery.test\/apple .*\n$/,
+  );
+});
+
+it('get prints the existing objects as a List and fails if one is missing', async () => {
+  const { code, stdout, stderr } = await cli.run('get', 'cm', 'missing', 'a', '-o', 'json');
+  expect(code).toBe(1);
+  expect(stderr).toContain('"missing" not found');
+  expect(JSON.parse(stdout)).toMatchObject({
+    kind: 'List',
+    items: [{ kind: 'ConfigMap', metadata: { name: 'a' } }],
+  });
+});
+
+it('get accepts RESOURCE.VERSION.GROUP', async () => {
+  const { stdout } = await cli.run('get', 'cakes.v1alpha1.bakery.test', 'a', '-o', 'json');
+  expect(JSON.parse(stdout).apiVersion).toBe('bakery.test/v1alpha1');
+});
+
+it("delete finds a resource that its group's preferred version lacks", async () => {
+  expect((await cli.run('delete', 'pie', 'apple')).stdout).toBe('pie.bakery.test/apple deleted\n');
+});
+
+it('an unavailable API group does not hide the groups after it', async () => {
+  const group = (groupVersion: string) => ({ preferredVersion: { groupVersion }, versions: [] });
+  const documents = {
+    '/apis': { groups: [group('metrics.k8s.io/v1beta1'), group('bakery.test/v1')] },
+    '/api/v1': { resources: [] },
+    '/apis/bakery.test/v1': { resources: [{ name: 'cakes', singularName: 'cake', kind: 'Cake' }] },
+  };
+  const resources = new ResourceNames({
+    json: async ({ path }) => documents[path] ?? Promise.reject(new ServerError(503, 'down')),
+  });
+  expect((await resources.ofWord('cake')).groupVersion).toBe('bakery.test/v1');
+  await expect(resources.ofWord('podmetrics')).rejects.toThrow(
+    'discovery failed for metrics.k8s.io/v1beta1 (down)',
+  );
+});
