@@ -45,6 +45,8 @@ export const nameOf = (source: ManifestSource, index: number): string =>
   pathOf(source) ?? `object ${index + 1}`;
 
 async function loadPath(pattern: string): Promise<SourceManifest[]> {
+  // An empty string, such as an unset variable's, would load the whole working directory.
+  if (pattern === '') throw new Error('a path may not be empty');
   const paths = await expandGlob(pattern);
   if (paths.length === 0) throw new Error(`there is no ${pattern} (${resolve(pattern)})`);
   const files = await findManifestFiles(paths, { recursive: true });

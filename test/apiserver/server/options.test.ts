@@ -55,6 +55,7 @@ describe('startCluster', () => {
     ['crds', { crds: 'nowhere' }, `crds: there is no nowhere (${resolve('nowhere')})`],
     ['objects', { objects: { kind: 'Pod' } }, 'objects: object 1: apiVersion not set'],
     ['crds', { crds: [configMap('settings')] }, 'crds: no CustomResourceDefinition in object 1'],
+    ['objects', { objects: [''] }, 'objects: a path may not be empty'],
     [
       'crds',
       { crds: new URL('https://example.com/crds') },
