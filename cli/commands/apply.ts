@@ -3,12 +3,26 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ApiClient, ServerError } from '../client/api-client.js';
 import { applyClientSide, applyServerSide } from '../client/apply-object.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
-import { dryRunSuffixes, loadManifests, nameOf, namespaceOf, reportError } from '../client/manifests.js';
+import {
+  dryRunSuffixes,
+  loadManifests,
+  nameOf,
+  namespaceOf,
+  reportError,
+} from '../client/manifests.js';
 import { ObjectEndpoint, type WriteOptions } from '../client/object-endpoint.js';
 import { pathOf, ResourceNames, shownName, type ServedResource } from '../client/rest-mapper.js';
-import { isCrd, isNamespace, namesConflictOf } from '../../apiserver/server/initial-objects/apply-order.js';
+import {
+  isCrd,
+  isNamespace,
+  namesConflictOf,
+} from '../../apiserver/server/initial-objects/apply-order.js';
 import { UsageError } from '../../apiserver/flags/config.js';
-import { isJsonObject, parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  parseApiVersion,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -18,8 +32,10 @@ const crdPollIntervalMs = 25;
 
 export async function apply(argv: readonly string[]): Promise<number> {
   const { flags, words } = parseClientArguments('apply', argv);
-  if (words.length > 0)
-    throw new UsageError(`name the manifests with -f: apply -f ${words.join(' -f ')}`);
+  if (words.length > 0) {
+    const files = flags.filename === undefined ? words : [flags.filename, ...words];
+    throw new UsageError(`name the manifests with -f: apply -f ${files.join(' -f ')}`);
+  }
   if (flags['server-side'] === false && flags['force-conflicts'] === true)
     throw new UsageError('--force-conflicts only works with --server-side');
   const { manifests, errors } = await loadManifests(flags);

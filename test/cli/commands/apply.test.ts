@@ -360,3 +360,9 @@ describe('server-side apply', () => {
     expect((await cli.apply(second)).stdout).toContain('unchanged');
   });
 });
+
+it('apply with an expanded glob suggests a command that includes every file', async () => {
+  const { code, stderr } = await cli.run('apply', '-f', 'a.yaml', 'b.yaml');
+  expect(code).toBe(2);
+  expect(stderr).toContain('apply -f a.yaml -f b.yaml');
+});
