@@ -22,7 +22,16 @@ const rowsOf = (path: string): string[][] =>
   );
 
 it('each flag that a page mentions exists', () => {
-  const flagsOfOtherPrograms = ['prune', 'short'];
+  const flagsOfOtherPrograms = [
+    'all',
+    'context',
+    'force',
+    'grace-period',
+    'no-headers',
+    'prune',
+    'short',
+    'show-labels',
+  ];
   const known = [...matches(readPage('docs/cli.md'), /--([\w-]+)/g), ...flagsOfOtherPrograms];
   expect(mentions(/`--([\w-]+)[`= ]/g).filter((flag) => !known.includes(flag))).toEqual([]);
 });
