@@ -135,7 +135,7 @@ describe('inspect', () => {
     expect(history.stdout).toContain('put at revision');
     const nothing = await run('inspect', '--history', 'default');
     expect(nothing).toMatchObject({ code: 1, stdout: '' });
-    expect(nothing.stderr).toContain('there was never a key default');
+    expect(nothing.stderr).toContain('no history for key default');
   });
 });
 
