@@ -1,5 +1,5 @@
-// The live page in a real browser, over a cluster of three real processes, with the real kubectl: a write is held and let go, time goes
-// back, the leader dies and returns. Real time is shown, so that nothing waits for sentences to be read.
+// Tests the console in a real browser against a three-member cluster and kubectl. Playback is set
+// to real time, so that no step waits for captions.
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { request } from 'node:http';
@@ -10,7 +10,7 @@ import { describeWithBrowser } from '../support/describe-with-browser.js';
 import { Kubectl } from '../support/kubectl.js';
 import { LearnProcess } from '../support/learn-process.js';
 
-describeWithBrowser('the glass box', (executablePath) => {
+describeWithBrowser('the console', (executablePath) => {
   let home = '';
   let learn: LearnProcess;
   let browser: Browser;
@@ -27,13 +27,13 @@ describeWithBrowser('the glass box', (executablePath) => {
     kubectl = await Kubectl.find(learn.kubeconfig, home);
     const context = await browser.newContext({ viewport: { width: 1280, height: 720 } });
     page = await context.newPage();
-    // Shorter than a test's own: a failure names the step that did not come.
+    // Shorter than the test timeout, so that a failure names the step that timed out.
     page.setDefaultTimeout(20_000);
     page.on('console', (message) => {
       if (message.type() === 'error') errors.push(message.text());
     });
     page.on('pageerror', ({ message }) => errors.push(message));
-    // The first page of a browser that was just installed has taken over 20 s beside other tests.
+    // The first page load in a freshly installed browser has taken over 20 s while other tests ran.
     await page.goto(learn.link, { timeout: 90_000 });
     await page.getByLabel('Speed').selectOption('real time');
   }, 150_000);
@@ -52,19 +52,19 @@ describeWithBrowser('the glass box', (executablePath) => {
     page.getByRole('heading', { level: 1 }).filter({ hasText: text }).waitFor();
   const create = (name: string) =>
     kubectl.run(['create', 'configmap', name, '--from-literal=greeting=hello']);
-  /** The line of a key, or of a member. */
+  /** Locates the row of a key or a member. */
   const named = (name: string | RegExp): Locator =>
     page.locator('#score .pick').filter({ hasText: name }).first();
 
-  it('tells what there is', async () => {
+  it('shows the registry and the leader', async () => {
     await says('This is all that a cluster remembers.');
     await named(/member-\d\s+leads/).waitFor();
   });
 
-  it('holds a write until the viewer lets it go', async () => {
+  it('holds a write at a breakpoint until the viewer releases it', async () => {
     await page.getByRole('button', { name: 'hold before the transaction' }).click();
     await page.getByText('holds the next write').waitFor();
-    // Whoever else looks sees the same, and may think better of it.
+    // Other viewers see the breakpoint too.
     const other = await page.context().newPage();
     await other.goto(new URL('/', learn.link).href);
     await other.getByText('holds the next write').waitFor();
@@ -79,7 +79,7 @@ describeWithBrowser('the glass box', (executablePath) => {
     expect(await created).toMatchObject({ code: 0, stdout: 'configmap/held created\n' });
   });
 
-  it('goes back in time, and comes back', async () => {
+  it('shows an earlier revision and returns to the live view', async () => {
     await create('later');
     await page.getByRole('button', { name: 'Live' }).click();
     await named('later').waitFor();
@@ -97,12 +97,12 @@ describeWithBrowser('the glass box', (executablePath) => {
     await named('later').click();
     await page.getByText('apiVersion: v1').waitFor();
     await page.getByRole('button', { name: 'Close' }).click();
-    // What comes next is to be seen.
+    // Return to the live view for the next test.
     await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
     await page.getByRole('button', { name: 'Live' }).click();
   });
 
-  it('kills the leader, shows the next one, and starts the dead one again', async () => {
+  it('kills the leader, shows the new leader, and restarts the killed member', async () => {
     const text = await named(/member-\d\s+leads/).textContent();
     const leader = /member-\d/.exec(text ?? '')?.[0] ?? '';
     await page.getByRole('button', { name: `kill: ${leader}` }).click();
@@ -113,7 +113,7 @@ describeWithBrowser('the glass box', (executablePath) => {
     await named(new RegExp(`${leader}\\s+follows`)).waitFor();
   }, 45_000);
 
-  it('lets nobody in without the link, and no other site', async () => {
+  it('rejects requests with no valid token or with a foreign Host or Origin', async () => {
     const { host, port } = new URL(learn.link);
     const asks = (path: string, headers: Record<string, string>): Promise<number | undefined> =>
       new Promise((resolve, reject) => {

@@ -5,8 +5,8 @@ import { describeFields } from '../../cli/commands/inspect-watch.js';
 const paths = (before: unknown, after: unknown): string[] =>
   changedFields(before, after, 100).map(({ path }) => path);
 
-describe('changed fields', () => {
-  it('are named as a reader would: list items by their names, odd keys in brackets', () => {
+describe('changedFields', () => {
+  it('identifies list items by name and puts keys with special characters in brackets', () => {
     const before = {
       spec: { containers: [{ name: 'a', image: 'x' }, { name: 'b' }], args: ['1'] },
     };
@@ -18,7 +18,7 @@ describe('changed fields', () => {
     expect(paths({ l: { 'a.b/c': 1 } }, { l: { 'a.b/c': 2 } })).toEqual(['l["a.b/c"]']);
   });
 
-  it('tell what came, what went and what changed its shape', () => {
+  it('reports added fields, removed fields and type changes', () => {
     expect(changedFields({ a: 1, b: [1] }, { c: null, b: { d: 1 } }, 9)).toEqual([
       { path: 'c', before: undefined, after: null },
       { path: 'b', before: [1], after: { d: 1 } },
@@ -26,14 +26,14 @@ describe('changed fields', () => {
     ]);
   });
 
-  it('end at the number asked for', () => {
+  it('stops at the limit', () => {
     const many = Array.from({ length: 1000 }, (_, index) => index);
     expect(changedFields(many, many.toReversed(), 3)).toHaveLength(3);
   });
 });
 
-describe('a line of inspect --watch', () => {
-  it('gives up paths before values where it is too short', () => {
+describe('describeFields', () => {
+  it('truncates paths before values when the line is too narrow', () => {
     const shown = (image: string) => ({ key: 'a', value: { spec: { image, size: 1 } } });
     const line = (room: number): string => describeFields(shown('x:1'), shown('x:2'), room);
     expect(line(40)).toBe('spec.image: "x:1" → "x:2"');

@@ -1,4 +1,4 @@
-// One event, told by `serve` in plain words and by `etcd` as etcd logs it.
+// Tests how `serve` and `etcd` log the same cluster event.
 import { describe, expect, it } from '@jest/globals';
 import { clusterWords } from '../../apiserver/server/raft-event-messages.js';
 import { clusterLogLine } from '../../cli/etcd/cluster-log.js';
@@ -12,7 +12,7 @@ const [b, c, added] = [memberOf(0xbn, 'b'), memberOf(0xcn, 'c'), memberOf(0xdn, 
 const self = { clusterId: 1n, memberId: 0xan };
 const snapshot = { other: b, index: 7, bytes: 1_230_000 };
 
-describe('what happens to a cluster', () => {
+describe('cluster event log messages', () => {
   it.each<[ClusterEvent, string, string]>([
     [
       { type: 'waiting', unreachable: [b, c] },
@@ -57,7 +57,7 @@ describe('what happens to a cluster', () => {
       'history up to revision 9 compacted',
       'finished scheduled compaction',
     ],
-  ])('%j', (event, plain, ofEtcd) => {
+  ])('formats %j', (event, plain, ofEtcd) => {
     expect([clusterWords(event), clusterLogLine(event, self).msg]).toEqual([plain, ofEtcd]);
   });
 });

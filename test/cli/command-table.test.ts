@@ -1,4 +1,4 @@
-// The command line as a user meets it: real processes.
+// Tests the CLI by running it as a child process.
 import { spawn } from 'node:child_process';
 import { request } from 'node:https';
 import { createServer } from 'node:net';
@@ -42,7 +42,7 @@ items:
 `;
 
 describe('apply, get, delete', () => {
-  it('make, show and remove what manifests say', async () => {
+  it('create, print and delete the objects of a manifest', async () => {
     const file = join(folder, 'objects.yaml');
     await writeFile(file, manifest);
     expect(await run('apply', '-f', file)).toMatchObject({
@@ -61,7 +61,8 @@ describe('apply, get, delete', () => {
     const whole = await run('get', 'cm/from-cli', '-o', 'yaml', '--show-managed-fields');
     expect(whole.stdout).toContain('\n  managedFields:\n');
     const json: unknown = JSON.parse((await run('get', 'ns', '-o', 'json')).stdout);
-    // The server leaves the kind out of a list's items; shown here, each can stand alone.
+    // The server omits the kind from list items. The CLI adds it, so that each item is a valid
+    // manifest.
     const item = expect.objectContaining({ apiVersion: 'v1', kind: 'Namespace' }) as unknown;
     expect(json).toMatchObject({
       kind: 'NamespaceList',
@@ -74,7 +75,7 @@ describe('apply, get, delete', () => {
     expect((await run('get', 'cm', '-l', 'x=y')).stdout).toBe('No resources found\n');
   });
 
-  it('say in one line what is wrong', async () => {
+  it('report an error in one line', async () => {
     expect(await run('get', 'cm', 'nothing')).toMatchObject({
       code: 1,
       stderr: 'frontdesk: error from server (NotFound): configmaps "nothing" not found\n',
@@ -90,7 +91,7 @@ describe('apply, get, delete', () => {
     expect(await run('apply')).toMatchObject({ code: 2 });
   });
 
-  it('tell what may have been meant, and where a manifest is wrong', async () => {
+  it('suggest similar names and report the position of a manifest error', async () => {
     const file = join(folder, 'wrong.txt');
     const applied = async (text: string): Promise<string> => {
       await writeFile(file, text);
@@ -140,10 +141,10 @@ describe('inspect', () => {
 });
 
 describe('serve', () => {
-  it('refuses in one line, with an exit code, what cannot work', async () => {
+  it('exits with an error code and a one-line message when it cannot start', async () => {
     const inUse = createServer().listen(0, '127.0.0.1');
     await once(inUse, 'listening');
-    const { port } = inUse.address() as AddressInfo; // as: a TCP server
+    const { port } = inUse.address() as AddressInfo; // Safe because this is a TCP server.
     const data = `--data-dir=${join(folder, 'data')}`;
     const file = join(folder, 'a-file');
     await writeFile(file, '');
@@ -174,7 +175,7 @@ describe('serve', () => {
     inUse.close();
   });
 
-  it('waits for an etcd that cannot be reached, and says so, until it is told to stop', async () => {
+  it('logs a message and keeps waiting while etcd is unreachable, and exits on SIGTERM', async () => {
     const args = ['apiserver', '--etcd-servers=http://127.0.0.1:1', '--secure-port=0'];
     const child = spawn(process.execPath, [main, ...args, `--data-dir=${join(folder, 'api')}`]);
     const ended = once(child, 'close');
@@ -184,7 +185,7 @@ describe('serve', () => {
     expect(await ended).toEqual([0, null]);
   });
 
-  it('keeps a data dir to itself, and finds everything again after a stop with a watch open', async () => {
+  it('locks its data directory, stops promptly with a watch open, and retains objects', async () => {
     const data = join(folder, 'kept');
     const first = await ServerProcess.start([], data);
     const second = await runCommand(['serve', '--secure-port=0', `--data-dir=${data}`]);
@@ -205,22 +206,22 @@ describe('serve', () => {
     await again.stop();
   });
 
-  it('goes when its parent has gone, if asked to', async () => {
+  it('exits after its parent with --exit-with-parent', async () => {
     const path = join(folder, 'orphan');
-    // A shell starts the server in the background and ends when that is up.
+    // A shell starts the server in the background and exits once the server is ready.
     const shell = await runOrphan(path);
     expect(shell).toBeGreaterThan(0);
     await until(() => !isRunning(shell));
   });
 
-  it('goes when whoever started the shell it runs in has gone, though that shell has not', async () => {
+  it('exits after its grandparent even if the intermediate shell is still running', async () => {
     const server = await runOrphan(join(folder, 'left'), true);
     await until(() => !isRunning(server));
   });
 });
 
-describe('a command whose reader has gone', () => {
-  it('ends without a word', async () => {
+describe('a command whose stdout pipe is closed', () => {
+  it('exits without printing an error', async () => {
     const { execFile } = await import('node:child_process');
     const piped = '"$0" "$1" help serve | true';
     const complaint = await new Promise((resolve) => {
@@ -232,7 +233,7 @@ describe('a command whose reader has gone', () => {
   });
 });
 
-/** Polls a condition: what happens in another process cannot be awaited. */
+/** Polls until a condition holds, for state that lives in another process. */
 async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await condition())) await delay(20);
 }
@@ -264,7 +265,10 @@ async function hasWatch(running: ServerProcess): Promise<void> {
   });
 }
 
-/** Its process id. The shell that starts it ends when it is up; `between` is a second one that stays. */
+/**
+ * Starts a server from a shell that exits once the server is ready, and returns the server's PID.
+ * If `viaShell` is true, a second shell sits in between and keeps running.
+ */
 async function runOrphan(path: string, between = false): Promise<number> {
   const { execFile } = await import('node:child_process');
   const serve = `"$0" "$1" serve --in-memory --secure-port=0 --data-dir="$2" --exit-with-parent >/dev/null 2>&1 & echo $!`;

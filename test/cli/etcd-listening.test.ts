@@ -1,4 +1,4 @@
-// Where and how frontdesk etcd can be reached, as a process.
+// Tests the listeners of a `frontdesk etcd` process.
 import { writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ function statusAt(socketPath: string, path: string): Promise<number | undefined>
 }
 
 describe('frontdesk etcd', () => {
-  it('says once each what harnesses of all releases wait for, when it is ready', async () => {
+  it('logs once each readiness message that harnesses for any etcd release wait for', async () => {
     const { url, flags } = await place();
     const etcd = new Etcd([...flags, ...quick, '--data-dir=lines']);
     await etcd.says('ready to serve client requests');
@@ -31,7 +31,7 @@ describe('frontdesk etcd', () => {
       expect(texts.filter((text) => text.includes(words))).toHaveLength(1);
   });
 
-  it('serves clients and members at socket files', async () => {
+  it('serves clients and peers on Unix sockets', async () => {
     const own = 'unix://member.unix:1';
     const etcd = new Etcd([
       ...quick,
@@ -46,7 +46,7 @@ describe('frontdesk etcd', () => {
     expect(await statusAt(join(folder, 'client.unix:1'), '/health')).toBe(200);
   });
 
-  it('serves gRPC and the rest apart when it is told to', async () => {
+  it('serves gRPC and HTTP on separate ports with --listen-client-http-urls', async () => {
     const { url, flags } = await place();
     const [port = 0] = await freePorts(1);
     const httpUrl = `http://127.0.0.1:${port}`;
@@ -64,7 +64,7 @@ describe('frontdesk etcd', () => {
     expect((await post(httpUrl, '/v3/kv/range', { key: 'YQ==' })).status).toBe(200);
   });
 
-  it('has the gateway’s calls wait above --max-concurrent-streams', async () => {
+  it('queues gateway calls above --max-concurrent-streams', async () => {
     const { url, flags } = await place();
     const etcd = new Etcd([...flags, ...quick, '--data-dir=streams', '--max-concurrent-streams=2']);
     await etcd.says('ready to serve client requests');
@@ -77,14 +77,15 @@ describe('frontdesk etcd', () => {
       isAnswered = true;
       return status;
     });
-    // Pages are no calls. When a few have been answered, the range would have been.
+    // Health checks do not count as streams. An unqueued range call would finish within a few of
+    // them.
     for (let i = 0; i < 5; i++) expect((await fetch(`${url}/health`)).status).toBe(200);
     expect(isAnswered).toBe(false);
     watching.abort();
     expect(await range).toBe(200);
   });
 
-  it('refuses to start with a revocation list that is none', async () => {
+  it('fails to start with an invalid CRL file', async () => {
     const { flags } = await place('https');
     await writeFile(join(folder, 'no.crl'), 'nothing');
     const etcd = new Etcd([...flags, ...quick, '--auto-tls', '--client-crl-file=no.crl']);

@@ -1,4 +1,4 @@
-// frontdesk etcd as a process named etcd, as a harness would run it, for the tests of this folder.
+// Runs `frontdesk etcd` through a wrapper script named etcd, as a test harness would.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { program as main } from '../support/program.js';
 
 export const quick = ['--heartbeat-interval=20', '--election-timeout=200'];
 
-/** Where the processes run. */
+/** The working directory of the etcd processes. */
 export let folder = '';
 let wrapper = '';
 beforeAll(async () => {
@@ -38,7 +38,7 @@ afterEach(async () => {
   }
 });
 
-/** A script named etcd, as a harness would run it. */
+/** A running `frontdesk etcd` process and its log. */
 export class Etcd {
   readonly child: ChildProcess;
   readonly lines: Line[] = [];
@@ -55,17 +55,17 @@ export class Etcd {
     this.child = child;
     running.add(child);
     createInterface({ input: child.stderr }).on('line', (text) => {
-      this.lines.push(JSON.parse(text) as Line); // as: every line of the log has this form
+      this.lines.push(JSON.parse(text) as Line); // Safe because every log line has this format.
       this.#wake();
     });
     this.exited = once(child, 'close').then(([code]) => {
       running.delete(child);
       this.#wake();
-      return code as number | null; // as: node's `close` event carries it
+      return code as number | null; // Safe because Node's `close` event carries the exit code.
     });
   }
 
-  /** Resolves with the next line that says it; rejects when the process ends without. */
+  /** Resolves with the next log line that matches. Rejects if the process exits first. */
   async says(msg: string | RegExp): Promise<Line> {
     for (;;) {
       const line = this.lines[this.#readTo];
@@ -75,7 +75,9 @@ export class Etcd {
         continue;
       }
       if (!running.has(this.child))
-        throw new Error(`it ended without saying ${String(msg)}: ${JSON.stringify(this.lines)}`);
+        throw new Error(
+          `etcd exited without logging ${String(msg)}: ${JSON.stringify(this.lines)}`,
+        );
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -83,7 +85,7 @@ export class Etcd {
   }
 }
 
-/** Runs to its end, which must come by itself. */
+/** Runs etcd until it exits on its own, and returns its exit code and output. */
 export const ended = async (
   args: readonly string[],
   env: Record<string, string> = {},
@@ -95,7 +97,7 @@ export const ended = async (
   return { code: await exited, ...out };
 };
 
-/** Flags for free ports; `scheme` of the client URL. */
+/** Returns URLs and flags for free ports. `scheme` applies to the client URL. */
 export async function place(
   scheme = 'http',
 ): Promise<{ url: string; peerUrl: string; flags: string[] }> {

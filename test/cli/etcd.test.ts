@@ -1,4 +1,4 @@
-// frontdesk etcd as people and harnesses meet it: a process with etcd's flags, words and exit codes.
+// Tests that `frontdesk etcd` has etcd's flags, log messages and exit codes.
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -55,19 +55,19 @@ describe('frontdesk etcd', () => {
     [['--listen-peer-urls=https://127.0.0.1:1'], UsageError, 'TLS key/cert (--peer-cert-file'],
     [['--cert-file=x'], UsageError, '--cert-file and --key-file must both be present'],
     [['--config-file=/nowhere.yaml'], UsageError, '/nowhere.yaml'],
-  ])('refuses flags that are wrong: %s', (args, type, why) => {
+  ])('rejects the invalid flags %s', (args, type, why) => {
     expect(() => readSettings(args, {})).toThrow(why);
     expect(() => readSettings(args, {})).toThrow(type);
   });
 
-  it('ends with 2 for a flag that it cannot read, with 1 for those that do not fit', async () => {
+  it('exits with 2 for an unparsable flag and with 1 for inconsistent flags', async () => {
     const ends = await Promise.all([ended(['--bogus']), ended(['--election-timeout=100'])]);
     expect(ends.map(({ code }) => code)).toEqual([2, 1]);
     for (const { stderr } of ends)
       expect(JSON.parse(stderr)).toMatchObject({ level: 'warn', msg: 'failed to verify flags' });
   });
 
-  it('has etcd’s defaults, and its former names', () => {
+  it('uses the etcd defaults and handles former flag names', () => {
     expect(readSettings([], {})).toMatchObject({
       dataDir: 'default.etcd',
       member: {
@@ -91,7 +91,7 @@ describe('frontdesk etcd', () => {
     expect(() => readSettings(['--experimental-max-learners=3'], {})).toThrow('--max-learners');
   });
 
-  it('takes flags before variables, warns of unknown ones, is ready in etcd’s words, ends on SIGTERM with 0', async () => {
+  it('prefers flags to environment variables, logs warnings and readiness, and exits on SIGTERM', async () => {
     const { url, flags } = await place();
     const etcd = new Etcd([...flags, ...quick, '-name=flag', '--pre-vote'], {
       ETCD_NAME: 'variable',
@@ -121,7 +121,7 @@ describe('frontdesk etcd', () => {
     expect(await etcd.exited).toBe(0);
   });
 
-  it('takes everything from a file, and then nothing from elsewhere', async () => {
+  it('ignores flags and environment variables when --config-file is set', async () => {
     const { url, peerUrl } = await place();
     const path = join(folder, 'etcd.yaml');
     await writeFile(
@@ -150,7 +150,7 @@ describe('frontdesk etcd', () => {
     expect(await etcd.exited).toBe(0);
   });
 
-  it('ends with 1 and one line when its address or its folder is taken', async () => {
+  it('exits with 1 and a fatal log line when its address or data directory is in use', async () => {
     const { flags } = await place();
     const args = [...flags, ...quick, '--data-dir=taken'];
     const first = new Etcd(args);
@@ -194,7 +194,7 @@ async function writeTls(): Promise<{
 }
 
 describeWithEtcd('frontdesk etcd with etcdctl over TLS', () => {
-  it('lets in who has a certificate of the trusted authority, and nobody else', async () => {
+  it('accepts only clients with a certificate from the trusted CA', async () => {
     const tls = await writeTls();
     const { url, flags } = await place('https');
     const etcd = new Etcd([
@@ -224,7 +224,7 @@ describeWithEtcd('frontdesk etcd with etcdctl over TLS', () => {
     await expect(refused).rejects.toMatchObject({ code: 1 });
   });
 
-  it('makes a certificate with --auto-tls, which clients can be given to trust', async () => {
+  it('generates a certificate that clients can trust with --auto-tls', async () => {
     const { url, flags } = await place('https');
     const etcd = new Etcd([...flags, ...quick, '--data-dir=auto', '--auto-tls']);
     await etcd.says('serving client traffic securely');
@@ -242,7 +242,7 @@ describeWithEtcd('frontdesk etcd with etcdctl over TLS', () => {
     expect(stdout).toBe('OK\n');
   });
 
-  it('joins members over TLS that they make themselves', async () => {
+  it('forms a cluster with --peer-auto-tls', async () => {
     const places = await Promise.all([place(), place(), place()]);
     const peerUrls = places.map(({ peerUrl }) => peerUrl.replace('http:', 'https:'));
     const cluster = peerUrls.map((peerUrl, index) => `p${index}=${peerUrl}`).join(',');

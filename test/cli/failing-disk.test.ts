@@ -1,5 +1,6 @@
-// A disk that takes no more: the system lets the process write files of 17 MiB at most, which a log segment (16 MiB)
-// keeps and the tables do not. What must hold: the process ends, says why, and nothing acknowledged is lost.
+// Simulates a full disk with a 17 MiB file size limit, which a WAL segment (16 MiB) stays under and
+// the backend database exceeds. The process must exit, log the cause and lose no acknowledged
+// write.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -12,7 +13,7 @@ import { ApiClient } from '../support/api-client.js';
 import { ServerProcess } from '../support/server-process.js';
 import { program as main } from '../support/program.js';
 
-/** In units of 512 bytes, as POSIX has it. */
+/** The limit in 512-byte blocks, as POSIX specifies. */
 const fileBlocksMax = (17 * 2 ** 20) / 512;
 const configmaps = '/api/v1/namespaces/default/configmaps';
 
@@ -29,9 +30,9 @@ const configmap = (name: string): object => ({
   data: { filler: 'x'.repeat(900_000) },
 });
 
-it('a full disk ends the server with a fatal line, and every acknowledged write is there afterwards', async () => {
+it('the server logs a fatal error and exits on a full disk, and loses no acknowledged write', async () => {
   const data = join(folder, 'data');
-  // bash counts in units of 1024 bytes unless it is called sh.
+  // bash counts in 1024-byte blocks unless it is invoked as sh.
   const script = `ulimit -f ${fileBlocksMax}; exec "$0" "$1" serve --secure-port=0 --data-dir="$2"`;
   const child = spawn('sh', ['-c', script, process.execPath, main, data], {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -49,14 +50,15 @@ it('a full disk ends the server with a fatal line, and every acknowledged write 
       acknowledged.push(`big-${i}`);
     }
   } catch {
-    // The connection breaks where the process ends.
+    // The connection is reset when the process exits.
   }
   expect((await exited)[0]).toBe(1);
   client.close();
   const fatal = (await log)
     .split('\n')
     .filter((entry) => entry.startsWith('{'))
-    .map((entry) => JSON.parse(entry) as { level: string }); // as: our own log
+    // Safe because the server's log lines have this format.
+    .map((entry) => JSON.parse(entry) as { level: string });
   expect(fatal.map(({ level }) => level)).toContain('fatal');
   expect(acknowledged.length).toBeGreaterThan(5);
 

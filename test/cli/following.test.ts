@@ -1,4 +1,4 @@
-// Commands that follow a server: each change is one line, in columns that stay where they are.
+// Tests the commands that watch a server. Each prints one line per change, in stable columns.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -23,12 +23,13 @@ afterAll(() => server.stop());
 
 const kubeconfig = (): string[] => ['--kubeconfig', server.kubeconfigPath];
 
-/** The lines a following command prints, one a call. */
+/** Starts a watching command and returns a function that reads its next line. */
 function follow(...args: string[]): () => Promise<string> {
   const child = spawn(process.execPath, [program, ...args, ...kubeconfig()]);
   followers.push(child);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  return async () => ((await lines.next()) as { value: string }).value; // as: it is ended by the test
+  // Safe because the output does not end until the test kills the process.
+  return async () => ((await lines.next()) as { value: string }).value;
 }
 
 async function apply(name: string, data: Readonly<Record<string, string>>): Promise<void> {
@@ -38,7 +39,7 @@ async function apply(name: string, data: Readonly<Record<string, string>>): Prom
   await once(child, 'close');
 }
 
-it('get -w shows what there is and then what changes', async () => {
+it('get -w prints existing objects and then changes', async () => {
   await apply('first', { a: '1' });
   const next = follow('get', 'configmaps', '-w');
   expect(await next()).toMatch(/^NAME {4,}DATA {4,}AGE$/);
@@ -49,7 +50,7 @@ it('get -w shows what there is and then what changes', async () => {
   expect(line).toMatch(/^first {4,}2 {4,}/);
 });
 
-it('watch says what happened, in columns that line up', async () => {
+it('watch prints events in aligned columns', async () => {
   const next = follow('watch', 'configmaps');
   const heading = await next();
   await apply('a-name-that-is-longer', { a: '1' });
@@ -59,9 +60,9 @@ it('watch says what happened, in columns that line up', async () => {
   expect(line.indexOf('1')).toBe(heading.indexOf('DATA'));
 });
 
-it('inspect --watch tells in one line which fields of a key went from what to what', async () => {
+it('inspect --watch prints the old and new values of changed fields in one line', async () => {
   const next = follow('inspect', '--watch', '/registry/configmaps/');
-  // It is known to follow when it tells of a first change.
+  // The watch is known to be established once it reports a change.
   const first = next().then(() => 'follows');
   for (let value = 0; (await Promise.race([first, nothingYet])) !== 'follows'; value++)
     await apply('probe', { value: String(value) });
@@ -76,7 +77,7 @@ it('inspect --watch tells in one line which fields of a key went from what to wh
   expect(await next()).toContain(`delete  ${key}`);
 });
 
-it('inspect leaves managedFields out unless asked for them, and values if asked to', async () => {
+it('inspect omits managedFields by default, and values with --keys-only', async () => {
   await apply('quiet', { a: '1' });
   const shown = async (...args: string[]): Promise<string> =>
     (await runCommand(['inspect', '/registry/configmaps/default/quiet', ...args, ...kubeconfig()]))
@@ -88,7 +89,7 @@ it('inspect leaves managedFields out unless asked for them, and values if asked 
   expect(JSON.parse(await shown('-o', 'json'))).toMatchObject({ count: 1 });
 });
 
-it('a snapshot of nobody says that nobody answers', async () => {
+it('snapshot save reports an unreachable endpoint', async () => {
   const { code, stderr } = await runCommand([
     'snapshot',
     'save',

@@ -1,9 +1,9 @@
-// What `frontdesk kube-apiserver` says to flags of the real one that it has no use for.
+// Tests how `frontdesk kube-apiserver` handles upstream flags that it does not implement.
 import { expect, it } from '@jest/globals';
 import { readConfig } from '../../cli/kube-apiserver/flags.js';
 
 it.each(['--tls-min-version=VersionTLS12', '--audit-log-mode=blocking', '--profiling=false'])(
-  '%s is what it does anyway',
+  'accepts %s, which matches the built-in behavior',
   (flag) => {
     expect(readConfig(['--etcd-servers=http://127.0.0.1:2379', flag])).toBeDefined();
   },
@@ -13,7 +13,7 @@ it.each([
   '--tls-min-version=VersionTLS13',
   '--audit-log-mode=blocking-strict',
   '--egress-selector-config-file=a',
-])('%s would be missed, and is refused', (flag) => {
+])('rejects %s, which is unsafe to ignore', (flag) => {
   expect(() => readConfig(['--etcd-servers=http://127.0.0.1:2379', flag])).toThrow(
     'not implemented',
   );

@@ -1,4 +1,4 @@
-// Two viewers with opposite wishes: one restores a backup, one mends members.
+// Tests conflicting console commands: a backup restore and concurrent member control.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { OrderRefused } from '../../apiserver/console/control-commands.js';
 import { processesOf } from '../../cli/learn/console-adapter.js';
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => store.stop());
 
-it('no member is started, killed or paused while all are being restored', async () => {
+it('rejects starting, killing or pausing a member during a restore', async () => {
   const processes = processesOf([], store.kv);
   const restoring = processes.restore('/there/is/no/such/file');
   for (const act of ['start', 'kill', 'pause'] as const)

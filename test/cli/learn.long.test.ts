@@ -1,4 +1,5 @@
-// frontdesk learn as a user runs it: real members, the real kubectl, the page's orders, and nothing left behind.
+// Tests `frontdesk learn` end to end with real members, kubectl and console commands, including its
+// cleanup.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
@@ -41,7 +42,7 @@ class Learning {
     return new Learning(child, text);
   }
 
-  /** As Ctrl-C does. */
+  /** Sends a signal (by default that of Ctrl-C) and waits for the process to exit. */
   async end(signal: NodeJS.Signals = 'SIGINT'): Promise<unknown> {
     const ended = once(this.child, 'exit');
     this.child.kill(signal);
@@ -62,7 +63,7 @@ const isServed = (port: number): Promise<boolean> =>
   });
 
 describe('learn', () => {
-  it('goes on when the member that holds a write is killed, and leaves nothing behind', async () => {
+  it('stays available when the member holding a write is killed, and cleans up on exit', async () => {
     const learning = await Learning.start(['--members=3']);
     const kubectl = await Kubectl.find(learning.kubeconfig, folder);
     const create = (name: string) => kubectl.run(['create', 'configmap', name]);
@@ -87,13 +88,13 @@ describe('learn', () => {
     );
     const members = JSON.parse(
       await readFile(join(folder, made, 'members.json'), 'utf8'),
-    ) as readonly { securePort: number }[]; // as: learn wrote it
+    ) as readonly { securePort: number }[]; // Safe because `frontdesk learn` wrote the file.
     expect(await learning.end()).toEqual([0, null]);
     expect(await readdir(folder)).not.toContain(made);
     for (const { securePort } of members) expect(await isServed(securePort)).toBe(false);
   }, 120_000);
 
-  it('ends with its terminal', async () => {
+  it('exits and cleans up on SIGHUP', async () => {
     const isThere = async (): Promise<boolean> =>
       (await readdir(folder)).some((name) => name.startsWith('frontdesk-learn-'));
     const left = await Learning.start(['--members=1']);
@@ -102,7 +103,7 @@ describe('learn', () => {
     expect(await isThere()).toBe(false);
   }, 60_000);
 
-  it('keeps everything where it is told to', async () => {
+  it('persists the cluster in --data-dir', async () => {
     const args = ['--members=1', `--data-dir=${join(folder, 'kept')}`];
     const first = await Learning.start(args);
     const created = (await Kubectl.find(first.kubeconfig, folder)).run(['create', 'ns', 'kept']);
@@ -119,7 +120,7 @@ describe('learn', () => {
     });
   }, 120_000);
 
-  it.each([['--members=2'], ['here']])('refuses %s', async (argument) => {
+  it.each([['--members=2'], ['here']])('rejects %s', async (argument) => {
     expect(await runCommand(['learn', argument])).toMatchObject({ code: 2 });
   });
 });

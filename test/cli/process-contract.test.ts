@@ -1,4 +1,5 @@
-// What programs in other languages rely on when they start a server (docs/testing.md): where it tells its address, and when it ends.
+// Tests the contract for starting a server from other languages (docs/testing.md): how it reports
+// its address and when it exits.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -23,7 +24,7 @@ interface Ready {
   readonly pid: number;
 }
 
-it('a server says in one line of JSON where it is, and ends with its standard input', async () => {
+it('the server prints its address as one JSON line and exits when stdin closes', async () => {
   const server = spawn(process.execPath, [program, ...serve, `--data-dir=${folder}`]);
   const ended = once(server, 'close');
   const lines: string[] = [];
@@ -32,7 +33,8 @@ it('a server says in one line of JSON where it is, and ends with its standard in
     server.stdin.end('what is said to it does not matter\n');
   }
   expect(lines).toHaveLength(1);
-  const ready = JSON.parse(lines[0] ?? '') as Ready; // as: the contract
+  // Safe because the assertion below checks the format.
+  const ready = JSON.parse(lines[0] ?? '') as Ready;
   expect(ready).toEqual({
     url: expect.stringMatching(/^https:\/\/127\.0\.0\.1:\d+$/) as unknown,
     kubeconfig: join(folder, 'kubeconfig'),
@@ -42,8 +44,8 @@ it('a server says in one line of JSON where it is, and ends with its standard in
   expect(await ended).toEqual([0, null]);
 });
 
-it('a server that was started through a shell ends when the program behind that is killed', async () => {
-  // The starter's own output goes to the server, which holds it open until it has ended.
+it("a server started through a shell exits when the shell's parent is killed", async () => {
+  // The server inherits the parent's stdout and holds it open until it exits.
   const started = `require('node:child_process').spawn('sh', ['-c', '"$0" "$@"; true', ...process.argv.slice(1)], {
     stdio: ['pipe', 'inherit', 'inherit'],
   })`;
@@ -55,8 +57,8 @@ it('a server that was started through a shell ends when the program behind that 
   await serverEnded;
 });
 
-it('what is no pipe says nothing about who started the server: it is refused', async () => {
-  // As a shell gives it to what it starts with &.
+it('--exit-with-stdin is rejected if stdin is not a pipe', async () => {
+  // A shell gives the same kind of stdin to a command started with &.
   expect(await runCommand(serve)).toMatchObject({
     code: 2,
     stderr: 'frontdesk: --exit-with-stdin needs a pipe as standard input\n',

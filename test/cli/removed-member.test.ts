@@ -1,4 +1,5 @@
-// A member that was removed while it was away: its server says so and ends, instead of waiting for its cluster.
+// Tests that a member removed while offline logs its removal and exits instead of waiting for the
+// cluster.
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { runCommand } from '../support/server-process.js';
@@ -7,7 +8,7 @@ import { TestNodes, whenNot } from '../store/member/test-nodes.js';
 const nodes = new TestNodes();
 afterEach(() => nodes.close());
 
-it('a server whose member was removed while it was stopped ends with a line and code 0', async () => {
+it('a server whose member was removed while it was stopped logs that and exits with 0', async () => {
   await nodes.found('a', 'b', 'c');
   const { memberId } = nodes.member('c').header();
   await nodes.stop('c');

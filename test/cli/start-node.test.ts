@@ -1,4 +1,5 @@
-// Whom the programs of `frontdesk envtest-assets` trust when nobody names an authority for the one they call.
+// Tests which CAs the executables of `frontdesk envtest-assets` trust when no CA is configured for
+// an outgoing request.
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,7 @@ import { startNode } from '../../cli/envtest/start-node.js';
 import { createAuthority } from '../../apiserver/pki/certificates.js';
 import { TestIssuer } from '../support/issuer.js';
 
-/** OpenSSL's name for a certificate of CN=issuer-ca. */
+/** OpenSSL's hashed file name for a certificate with CN=issuer-ca. */
 const byName = '312f6b30.0';
 const bundle = 'ca-certificates.crt';
 let issuer: TestIssuer;
@@ -26,7 +27,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** A folder of the system's authorities, with the issuer's in some of its files. */
+/** Creates a system CA directory and appends the issuer's CA to the named files. */
 async function system(...knowing: readonly string[]): Promise<string> {
   const made = await mkdtemp(join(folder, 'system-'));
   for (const name of ['00000000.0', bundle]) await writeFile(join(made, name), other.certificate);
@@ -41,20 +42,20 @@ async function isTrusted(certs: string, env: Record<string, string> = {}): Promi
   return stdout === 'true\n';
 }
 
-it('an authority of the system is trusted, and no stranger', async () => {
+it('trusts system CAs and no others', async () => {
   expect(await isTrusted(await system(byName, bundle))).toBe(true);
   expect(await isTrusted(await system())).toBe(false);
 });
 
 it.each([
-  ['a file of its own', 'own.crt'],
-  ["the system's file, to which somebody has added it", bundle],
-])('one of NODE_EXTRA_CA_CERTS is trusted: in %s', async (_where, name) => {
+  ['a separate file', 'own.crt'],
+  ['the system bundle', bundle],
+])('trusts a CA from NODE_EXTRA_CA_CERTS in %s', async (_where, name) => {
   const certs = await system(name);
   expect(await isTrusted(certs, { NODE_EXTRA_CA_CERTS: join(certs, name) })).toBe(true);
 });
 
-it('who has told Node whom to trust is started so', async () => {
+it('respects a CA option in NODE_OPTIONS', async () => {
   const env = { NODE_OPTIONS: '--use-bundled-ca' };
   expect(await isTrusted(await system(byName, bundle), env)).toBe(false);
 });

@@ -1,9 +1,13 @@
-// An answer as it is kept and compared: its code and the beginning of each complaint, whatever their order.
+// Normalizes a response for recording and comparison: the status code and the sorted, truncated
+// error messages.
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 
 const shownMax = 110;
 
-/** `422`, `spec.hostname: Invalid value: "Bad_Name!": a lowercase RFC 1123 label must …` */
+/**
+ * Returns, for example, `422` and `spec.hostname: Invalid value: "Bad_Name!": a lowercase RFC 1123
+ * label must …`.
+ */
 export function complaintsOf(code: number, body: JsonObject): readonly string[] {
   if (code < 300) return [String(code)];
   const message = typeof body['message'] === 'string' ? body['message'] : '';

@@ -1,12 +1,13 @@
-// The questions: each object of objects/ as it is, and with each of its fields left out, emptied, repeated or wrong.
-// A real kube-apiserver was asked them once (record.ts); answers.long.test.ts asks them of this one.
+// Generates the test cases: each object in objects/ unchanged, and with each field omitted,
+// emptied, duplicated or invalid. record.ts records kube-apiserver's responses, and compare.ts
+// sends the same cases to frontdesk.
 import { readdirSync, readFileSync } from 'node:fs';
 import { loadAll } from 'js-yaml';
 import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 
 export interface Case {
-  /** `Pod 0 spec.hostname empty` */
+  /** For example, `Pod 0 spec.hostname empty`. */
   readonly name: string;
   readonly kind: string;
   readonly path: string;
@@ -22,7 +23,7 @@ export async function allCases(get: Get): Promise<Case[]> {
   const files = readdirSync(folder).sort();
   const objects = files.flatMap((file) => loadAll(readFileSync(new URL(file, folder), 'utf8')));
   const cases: Case[] = [];
-  // as: our own manifests
+  // Safe because the manifests are test fixtures.
   for (const [index, object] of (objects as KubeObject[]).entries()) {
     const { kind } = object;
     const path = `${await collectionOf(object, get)}?dryRun=All&fieldValidation=Strict`;
@@ -39,10 +40,10 @@ export async function allCases(get: Get): Promise<Case[]> {
   return cases;
 }
 
-/** As discovery says. */
+/** Looks up the object's collection path in discovery. */
 async function collectionOf({ apiVersion, kind }: KubeObject, get: Get): Promise<string> {
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
-  // as: an APIResourceList
+  // Safe because the response is an APIResourceList.
   const { resources } = (await get(root)) as unknown as {
     resources: { name: string; kind: string; namespaced: boolean }[];
   };
@@ -59,18 +60,19 @@ function* placesIn(value: Json, at: Place = []): Generator<Place> {
     for (const [key, inner] of Object.entries(value)) yield* placesIn(inner ?? null, [...at, key]);
 }
 
-// as: a place that placesIn found
+// Safe because the path comes from walkFieldPaths.
 const valueAt = (object: Json, place: Place): Json =>
   place.reduce<Json>((value, key) => (value as JsonObject)[key] ?? null, object);
 
-/** Undefined: the field, or the item, goes. */
+/** Returns a copy with the field or item replaced, or removed if `value` is undefined. */
 function changed(object: KubeObject, place: Place, value: Json | undefined): Json {
   const copy = cloneJson(object);
   const parent = valueAt(copy, place.slice(0, -1));
   const key = place.at(-1) ?? '';
   if (Array.isArray(parent)) parent.splice(Number(key), 1, ...(value === undefined ? [] : [value]));
   else if (value === undefined)
-    Reflect.deleteProperty(parent as JsonObject, key); // as: it holds the place
+    // Safe because the parent contains the field.
+    Reflect.deleteProperty(parent as JsonObject, key);
   else (parent as JsonObject)[key] = value;
   return copy;
 }
@@ -112,7 +114,7 @@ function wrongValues(value: Json): readonly WrongValue[] {
       ['a text', 'x'],
       ['of null', [null]],
     ];
-  // as: what is left is an object
+  // Safe because only objects remain.
   const members = value as JsonObject;
   return [
     ...absent,

@@ -1,5 +1,6 @@
-// What a server says to the questions, beside what a real kube-apiserver said (answers.json). Run by itself it starts a
-// server, prints every difference, and writes the names of those that are only in the words to other-words.json:
+// Compares frontdesk's responses with those recorded from kube-apiserver (answers.json). When run
+// as a script, it prints every difference and writes the names of the cases that differ only in
+// their messages to other-words.json:
 //
 //   node dist/test/differential/compare.js
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -20,16 +21,20 @@ export interface Difference {
 
 export const isOfCode = ({ real, ours }: Difference): boolean => real[0] !== ours[0];
 
-/** Names of cases whose answer has the same code here, and other words. */
-export const otherWords = (): ReadonlySet<string> => new Set(read('other-words.json') as string[]); // as: written below
+/**
+ * Returns the names of the cases that are known to have the same status code but different
+ * messages.
+ */
+// Safe because this script writes the file.
+export const otherWords = (): ReadonlySet<string> => new Set(read('other-words.json') as string[]);
 
 export async function differences(): Promise<Difference[]> {
-  // as: record.ts wrote it
+  // Safe because record.ts wrote the file.
   const { answers } = read('answers.json') as {
     answers: Readonly<Record<string, readonly string[] | undefined>>;
   };
   const server = await ServerProcess.start([
-    // As the server that was asked: it had no accounts.
+    // Match the recorded server, which had no ServiceAccounts.
     '--disable-admission-plugins=ServiceAccount',
     '--in-memory',
     '--service-cluster-ip-range=10.96.0.0/16',

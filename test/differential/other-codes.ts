@@ -1,19 +1,19 @@
-// Where this server's answer has another code than the recorded one, and why that is so.
+// Lists the cases whose status code is known to differ from the recorded one, with the reason.
 export const otherCodes: readonly { readonly cases: RegExp; readonly why: string }[] = [
   {
     cases: /^Pod \d+ spec\.initContainers\.0\.restartPolicy /,
-    why: 'the recorded server has no restart rules of containers yet, and drops what it does not know',
+    why: 'the recorded server predates container restart rules and drops unknown fields',
   },
   {
     cases: /^Service \d+ spec\.(ports\.0\.nodePort|healthCheckNodePort) /,
-    why: 'a dry run takes no port there, and does not look whether it could',
+    why: 'the recorded server neither allocates nor checks node ports in a dry run',
   },
   {
     cases: /^ValidatingAdmissionPolicy \d+ spec\.variables repeating$/,
-    why: 'a name that is declared twice is refused',
+    why: 'a duplicate variable name is rejected',
   },
   {
     cases: /^HorizontalPodAutoscaler \d+ spec\.behavior\.scaleDown\.policies/,
-    why: 'an empty list is an absent one',
+    why: 'an empty list is treated as absent',
   },
 ];

@@ -1,4 +1,5 @@
-// Asks a real kube-apiserver, behind `kubectl proxy`, and writes what it says to answers.json:
+// Sends the cases to a real kube-apiserver through `kubectl proxy` and records its responses in
+// answers.json:
 //
 //   kubectl proxy --port=8001 &
 //   node dist/test/differential/record.js http://127.0.0.1:8001
@@ -9,12 +10,13 @@ import { allCases, type Get } from './cases.js';
 
 const [, , proxy = 'http://127.0.0.1:8001'] = process.argv;
 
-// as: every answer of an API server is an object
+// Safe because these API responses are JSON objects.
 const get: Get = async (path) => (await (await fetch(proxy + path)).json()) as JsonObject;
 
 const cases = await allCases(get);
 const answers: Record<string, readonly string[]> = {};
-const { gitVersion } = (await get('/version')) as { gitVersion: string }; // as: version.Info
+// Safe because the response is a version.Info.
+const { gitVersion } = (await get('/version')) as { gitVersion: string };
 for (const { name, path, body } of cases) {
   const response = await fetch(proxy + path, {
     method: 'POST',
@@ -22,9 +24,10 @@ for (const { name, path, body } of cases) {
     body: JSON.stringify(body),
   });
   const text = await response.text();
-  // It panics at some: then there is nothing to compare with.
+  // kube-apiserver panics on some cases, which leaves no response to record.
   if (text.startsWith('{'))
-    answers[name] = complaintsOf(response.status, JSON.parse(text) as JsonObject); // as: see `get`
+    // Safe because the body is a JSON object.
+    answers[name] = complaintsOf(response.status, JSON.parse(text) as JsonObject);
 }
 const lines = Object.entries(answers).map(
   ([name, answer]) => `    ${JSON.stringify(name)}: ${JSON.stringify(answer)}`,
@@ -32,4 +35,4 @@ const lines = Object.entries(answers).map(
 const source = JSON.stringify(`kube-apiserver ${gitVersion}`);
 const text = `{\n  "source": ${source},\n  "answers": {\n${lines.join(',\n')}\n  }\n}\n`;
 writeFileSync(new URL('../../../test/differential/answers.json', import.meta.url), text);
-process.stdout.write(`${lines.length} answers of ${cases.length} questions\n`);
+process.stdout.write(`${lines.length} responses to ${cases.length} requests\n`);

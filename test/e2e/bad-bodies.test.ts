@@ -1,5 +1,5 @@
-// Bodies of creates that cannot be read, or do not fit: each with the status, reason and words of kube-apiserver,
-// and the server still serves. Read next: bad-requests.test.ts, bad-patches.test.ts.
+// Tests that malformed and invalid create bodies get kube-apiserver's status, reason and message,
+// and that the server keeps serving.
 import { describe, expect, it } from '@jest/globals';
 import {
   configMap,
@@ -14,7 +14,7 @@ const served = servedConfigMaps();
 const unreadable =
   "the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: ";
 
-describe('a body that cannot be read', () => {
+describe('request body decoding', () => {
   it.each<[...Case, body: string, type?: string]>([
     ['cut off', '400 BadRequest', `${unreadable}unexpected end of JSON input ({"a":)`, '{"a":'],
     ['empty', '400 BadRequest', `${unreadable}unexpected end of JSON input (<empty>)`, ''],
@@ -37,24 +37,24 @@ describe('a body that cannot be read', () => {
     ['of another media type', '415 UnsupportedMediaType', 'application/json', '<a/>', 'text/xml'],
     ['of a broken media type', '415 UnsupportedMediaType', 'application/json', '{}', ';;;'],
     ['too large', '413 RequestEntityTooLarge', 'limit is 3145728', `"${'a'.repeat(4 << 20)}"`],
-  ])('%s is refused', async (_what, failure, message, body, type = 'application/json') => {
+  ])('rejects a body: %s', async (_what, failure, message, body, type = 'application/json') => {
     const answer = await served.api.post(configMaps, body, { headers: { 'Content-Type': type } });
     expectFailure(answer, failure, message);
   });
 
-  it('may be chunked, and is refused at the same size', async () => {
+  it('applies the same size limit to a chunked body', async () => {
     const headers = { 'Content-Type': 'application/json', 'Transfer-Encoding': 'chunked' };
     const answer = await served.api.post(configMaps, 'a'.repeat(4 << 20), { headers });
     expectFailure(answer, '413 RequestEntityTooLarge', 'limit is 3145728');
   });
 
-  it('is JSON when nothing is said about it', async () => {
+  it('defaults to JSON without a Content-Type', async () => {
     const answer = await served.api.post(configMaps, JSON.stringify(configMap('untyped')));
     expect(answer.code).toBe(201);
   });
 });
 
-/** Nine levels of nine references: 9^9 values in 500 bytes. */
+/** Returns YAML with nine levels of nine aliases: 9^9 values in 500 bytes. */
 function aliasBomb(): string {
   const names = 'a b c d e f g h i'.split(' ');
   const level = (at: number): string =>
@@ -66,7 +66,7 @@ function aliasBomb(): string {
   return names.map((name, at) => `${name}: &${name} [${level(at)}]`).join('\n');
 }
 
-describe('an object that does not fit', () => {
+describe('an invalid object', () => {
   const cannot = 'ConfigMap in version "v1" cannot be handled as a ConfigMap: ';
   it.each<[...Case, object: object, path?: string]>([
     [
@@ -138,7 +138,7 @@ describe('an object that does not fit', () => {
       { metadata: { name: 'z', labels: { 'a b': '1' } } },
     ],
     [
-      'namespace of its own',
+      'mismatched namespace',
       '400 BadRequest',
       'the namespace of the provided object does not match the namespace sent on the request',
       { metadata: { name: 'z', namespace: 'other' } },
@@ -175,7 +175,7 @@ describe('an object that does not fit', () => {
       '/api/v1/namespaces/nope/configmaps',
     ],
     [
-      'unknown field, strictly',
+      'unknown field under strict validation',
       '400 BadRequest',
       `${cannot}strict decoding error: unknown field "foo"`,
       { foo: 1 },
@@ -187,7 +187,7 @@ describe('an object that does not fit', () => {
       'into Go struct field ObjectMeta.metadata.generation of type int64',
       { metadata: { generation: 1e30 } },
     ],
-  ])('is refused for its %s', async (_what, failure, message, object, path = configMaps) => {
+  ])('is rejected for its %s', async (_what, failure, message, object, path = configMaps) => {
     expectFailure(await served.api.post(path, configMap('z', object)), failure, message);
   });
 
@@ -209,7 +209,7 @@ describe('an object that does not fit', () => {
     );
   });
 
-  it('names unknown and repeated fields in warnings and does not store them', async () => {
+  it('gets warnings for unknown and duplicate fields, which are not stored', async () => {
     const body =
       '{"metadata":{"name":"warned","annotations":{"a":"1","a":"2"}},"foo":1,"data":{"__proto__":"p"}}';
     const answer = await served.api.post(configMaps, body, {

@@ -1,5 +1,5 @@
-// Patches and deletes that make no sense, each with the status, reason and words of kube-apiserver, except that
-// what it leaves unclassified (a bare 500) is a 400 here; and nothing of them is stored.
+// Tests that invalid patches and deletes store nothing and get kube-apiserver's status, reason and
+// message. Errors that kube-apiserver leaves unclassified (a bare 500) are a 400 here.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
@@ -38,7 +38,7 @@ const ofConfigMap = '/api/v1/namespaces/default/configmaps/nope';
 describe('a JSON patch', () => {
   const decoding = 'error decoding patch: json: cannot unmarshal';
   it.each<Case>([
-    ['that is no JSON', '400 BadRequest', "invalid character 'x'", 'x{{'],
+    ['that is not JSON', '400 BadRequest', "invalid character 'x'", 'x{{'],
     ['that is empty', '400 BadRequest', 'unexpected end of JSON input', ''],
     ['that is an object', '400 BadRequest', `${decoding} object into Go value of type []`, '{}'],
     ['that is a number', '400 BadRequest', `${decoding} number into Go value of type []`, '1'],
@@ -65,15 +65,20 @@ describe('a JSON patch', () => {
       'maximum operations in a JSON patch is 10000, got 10001',
       Array.from({ length: 10_001 }, () => ({ op: 'test', path: '/kind', value: 'Pod' })),
     ],
-    ['of the whole by a number', '422 Invalid', rejected, [{ op: 'replace', path: '', value: 5 }]],
-  ])('%s is refused', async (_what, failure, message, patch) => {
+    [
+      'that replaces the object with a number',
+      '422 Invalid',
+      rejected,
+      [{ op: 'replace', path: '', value: 5 }],
+    ],
+  ])('%s is rejected', async (_what, failure, message, patch) => {
     expectFailure(await api.patch(path, 'json', patch), failure, message);
   });
 });
 
 describe.each(['merge', 'strategic'] as const)('a %s patch', (type) => {
   it.each<Case>([
-    ['that is no JSON', '400 BadRequest', "invalid character 'x'", 'x{{'],
+    ['that is not JSON', '400 BadRequest', "invalid character 'x'", 'x{{'],
     ['that is empty', '400 BadRequest', 'unexpected end of JSON input', ''],
     [
       'that is a list',
@@ -94,13 +99,13 @@ describe.each(['merge', 'strategic'] as const)('a %s patch', (type) => {
       { metadata: { namespace: 'b' } },
     ],
     [
-      'of an old version',
+      'with a stale resourceVersion',
       '409 Conflict',
       'the object has been modified; please apply your changes',
       { metadata: { resourceVersion: '1' } },
     ],
     [
-      'of another object',
+      'with a different UID',
       '422 Invalid',
       'metadata.uid: Invalid value: "x": field is immutable',
       { metadata: { uid: 'x' } },
@@ -119,16 +124,16 @@ describe.each(['merge', 'strategic'] as const)('a %s patch', (type) => {
       { spec: { restartPolicy: 'Sometimes' } },
     ],
     [
-      'of what may not change',
+      'of an immutable field',
       '422 Invalid',
       'pod updates may not change fields other than',
       { spec: { hostname: 'other' } },
     ],
-  ])('%s is refused', async (_what, failure, message, patch) => {
+  ])('%s is rejected', async (_what, failure, message, patch) => {
     expectFailure(await api.patch(path, type, patch), failure, message);
   });
 
-  it('to another kind is refused, or its kind not looked at', async () => {
+  it('to another kind is rejected (merge) or accepted (strategic)', async () => {
     for (const other of [{ kind: 'Service' }, { apiVersion: 'v2' }]) {
       const answer = await api.patch(`${path}?dryRun=All`, type, other);
       if (type === 'strategic') expect(answer.code).toBe(200);
@@ -136,17 +141,17 @@ describe.each(['merge', 'strategic'] as const)('a %s patch', (type) => {
     }
   });
 
-  it('with an unknown field is refused strictly', async () => {
+  it('with an unknown field is rejected under strict validation', async () => {
     const answer = await api.patch(`${path}?fieldValidation=Strict`, type, { spec: { foo: 1 } });
     expectFailure(answer, '422 Invalid', 'strict decoding error: unknown field "spec.foo"');
   });
 
-  it('of nothing is refused', async () => {
+  it('of a missing object is rejected', async () => {
     const answer = await api.patch(ofConfigMap, type, {});
     expectFailure(answer, '404 NotFound', 'configmaps "nope" not found');
   });
 
-  it('may not be forced', async () => {
+  it('with force=true is rejected', async () => {
     const answer = await api.patch(`${path}?force=true`, type, {});
     expectFailure(
       answer,
@@ -159,19 +164,19 @@ describe.each(['merge', 'strategic'] as const)('a %s patch', (type) => {
 describe('a strategic merge patch', () => {
   it.each<Case>([
     [
-      'of a map by text',
+      'that replaces a map with a string',
       '422 Invalid',
       'cannot restore map from string',
       { metadata: { labels: 'x' } },
     ],
     [
-      'of a list by a map',
+      'that replaces a list with a map',
       '422 Invalid',
       'cannot restore slice from map',
       { spec: { containers: {} } },
     ],
     [
-      'of a list by text in it',
+      'with a string in a list of objects',
       '400 BadRequest',
       'list element types are not identical',
       { spec: { containers: ['x'] } },
@@ -189,25 +194,25 @@ describe('a strategic merge patch', () => {
       { $patch: 'spam' },
     ],
     [
-      'with a broken order',
+      'with an invalid $setElementOrder',
       '400 BadRequest',
       'but received a string',
       { spec: { '$setElementOrder/containers': 'x' } },
     ],
     [
-      'with broken kept keys',
+      'with an invalid $retainKeys',
       '400 BadRequest',
       'invalid patch format of retainKeys',
       { spec: { $retainKeys: 'x' } },
     ],
-  ])('%s is refused', async (_what, failure, message, patch) => {
+  ])('%s is rejected', async (_what, failure, message, patch) => {
     expectFailure(await api.patch(path, 'strategic', patch), failure, message);
   });
 });
 
 describe('an apply patch', () => {
   it.each<Case>([
-    ['that is no YAML', '400 BadRequest', 'yaml', '{{{'],
+    ['that is not YAML', '400 BadRequest', 'yaml', '{{{'],
     ['that is a list', '400 BadRequest', 'cannot unmarshal array', '[]'],
     [
       'without an apiVersion',
@@ -246,17 +251,17 @@ describe('an apply patch', () => {
       { ...pod, metadata: { name: 'target', labels: 'x' } },
     ],
     [
-      'with what others own',
+      'of a field owned by another manager',
       '409 Conflict',
       'Apply failed with 1 conflict: conflict with "unknown" using v1: .metadata.labels.a',
       { ...pod, metadata: { name: 'target', labels: { a: '2' } } },
     ],
-  ])('%s is refused', async (_what, failure, message, patch) => {
+  ])('%s is rejected', async (_what, failure, message, patch) => {
     const answer = await api.patch(`${path}?fieldManager=tester`, 'apply', patch);
     expectFailure(answer, failure, message);
   });
 
-  it('without a manager is refused', async () => {
+  it('without a field manager is rejected', async () => {
     const answer = await api.patch(path, 'apply', pod);
     expectFailure(
       answer,
@@ -266,9 +271,9 @@ describe('an apply patch', () => {
   });
 });
 
-describe('a patch of another media type', () => {
+describe('a patch with an unsupported media type', () => {
   it.each(['application/json', 'application/yaml', 'text/plain', ''])(
-    '%s is refused',
+    '%s is rejected',
     async (type) => {
       const headers: Record<string, string> = type === '' ? {} : { 'Content-Type': type };
       const answer = await api.send('PATCH', path, '{}', { headers });
@@ -283,7 +288,7 @@ describe('a patch of another media type', () => {
 
 describe('a delete', () => {
   it.each<[string, Failure, string, string, unknown?]>([
-    ['of nothing', '404 NotFound', 'configmaps "nope" not found', ofConfigMap],
+    ['of a missing object', '404 NotFound', 'configmaps "nope" not found', ofConfigMap],
     [
       'with an unknown policy',
       '422 Invalid',
@@ -304,7 +309,7 @@ describe('a delete', () => {
       `${path}?gracePeriodSeconds=x`,
     ],
     [
-      'with a grace period of text',
+      'with a string as the grace period',
       '400 BadRequest',
       'DeleteOptions.gracePeriodSeconds of type int64',
       path,
@@ -325,20 +330,20 @@ describe('a delete', () => {
       pod,
     ],
     [
-      'of another object',
+      'with a different UID',
       '409 Conflict',
       'the UID in the precondition (x) does not match the UID in record',
       path,
       { preconditions: { uid: 'x' } },
     ],
     [
-      'of an old version',
+      'with a stale resourceVersion',
       '409 Conflict',
       'the ResourceVersion in the precondition (1) does not match the ResourceVersion in',
       path,
       { preconditions: { resourceVersion: '1' } },
     ],
-  ])('%s is refused', async (...[, failure, message, target, body]) => {
+  ])('%s is rejected', async (...[, failure, message, target, body]) => {
     expectFailure(await api.delete(target, body), failure, message);
   });
 });

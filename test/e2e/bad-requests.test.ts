@@ -1,5 +1,5 @@
-// Paths, methods and query parameters that make no sense, each with the status, reason and words of kube-apiserver.
-// Read next: bad-bodies.test.ts, bad-patches.test.ts; broken-requests.test.ts for bytes that are no HTTP.
+// Tests that invalid paths, methods and query parameters get kube-apiserver's status, reason and
+// message.
 import { describe, expect, it } from '@jest/globals';
 import {
   configMap,
@@ -27,7 +27,7 @@ describe('a path', () => {
       `${configMaps}/nope`,
     ],
     [
-      'in a namespace for what has none',
+      'with a namespace for a cluster-scoped resource',
       '404 NotFound',
       nowhere,
       'GET',
@@ -37,14 +37,14 @@ describe('a path', () => {
     ['with a NUL', '404 NotFound', 'configmaps "a\\x00b" not found', 'GET', `${configMaps}/a%00b`],
     ['with a bad escape', '400 BadRequest', 'bad percent-encoding', 'GET', `${configMaps}/%zz`],
     [
-      'with bytes that are no UTF-8',
+      'with bytes that are not UTF-8',
       '400 BadRequest',
       'bad percent-encoding',
       'GET',
       `${configMaps}/%ff`,
     ],
     [
-      'that climbs up',
+      'with a .. segment',
       '404 NotFound',
       nowhere,
       'GET',
@@ -67,7 +67,7 @@ describe('a path', () => {
       'DELETE',
       '/api/v1/configmaps',
     ],
-    ['with a verb nobody knows', '405 MethodNotAllowed', notAllowed, 'PURGE', configMaps],
+    ['with an unknown method', '405 MethodNotAllowed', notAllowed, 'PURGE', configMaps],
     [
       'with a verb the resource lacks',
       '405 MethodNotAllowed',
@@ -75,11 +75,11 @@ describe('a path', () => {
       'POST',
       '/api/v1/componentstatuses',
     ],
-  ])('%s is refused', async (_what, failure, message, method, path) => {
+  ])('%s is rejected', async (_what, failure, message, method, path) => {
     expectFailure(await served.api.send(method, path), failure, message);
   });
 
-  it('is nothing to somebody without credentials', async () => {
+  it('is forbidden for an anonymous user', async () => {
     const answer = await served.api.get(configMaps, { isAdmin: false });
     expectFailure(
       answer,
@@ -99,29 +99,29 @@ describe('a PUT', () => {
     ],
     ['without a name', '400 BadRequest', 'name must be provided', {}],
     [
-      'of an old version',
+      'with a stale resourceVersion',
       '409 Conflict',
       'Operation cannot be fulfilled on configmaps "taken": the object has been modified; please apply your changes to the latest version and try again',
       { name: 'taken', resourceVersion: '1' },
     ],
     [
-      'of a version that is no number',
+      'with a non-numeric resourceVersion',
       '400 BadRequest',
       'resourceVersion: Invalid value: "abc"',
       { name: 'taken', resourceVersion: 'abc' },
     ],
     [
-      'of another object of that name',
+      'with a different UID',
       '409 Conflict',
       'Precondition failed: UID in precondition: x, UID in object meta: ',
       { name: 'taken', uid: 'x' },
     ],
-  ])('%s is refused', async (_what, failure, message, metadata) => {
+  ])('%s is rejected', async (_what, failure, message, metadata) => {
     const answer = await served.api.put(`${configMaps}/taken`, configMap('', { metadata }));
     expectFailure(answer, failure, message);
   });
 
-  it('to where nothing is, is refused', async () => {
+  it('of a missing object is rejected', async () => {
     const answer = await served.api.put(`${configMaps}/nope`, configMap('nope'));
     expectFailure(answer, '404 NotFound', 'configmaps "nope" not found');
   });
@@ -154,7 +154,7 @@ describe('query parameters of a write', () => {
       'fieldManager=a%0Ab',
     ],
     ['timeout', '400 BadRequest', 'invalid timeout specified in the request URL', 'timeout=abc'],
-  ])('are refused for a bad %s', async (_what, failure, message, query) => {
+  ])('are rejected for an invalid %s', async (_what, failure, message, query) => {
     expectFailure(
       await served.api.post(`${configMaps}?${query}`, configMap('z')),
       failure,
@@ -241,11 +241,11 @@ describe('query parameters of a list or watch', () => {
       '422 Invalid',
       'Unsupported value: "Exact": supported values: "NotOlderThan"',
     ],
-  ])('%.60s is refused', async (query, failure, message) => {
+  ])('%.60s is rejected', async (query, failure, message) => {
     expectFailure(await served.api.get(`${configMaps}?${query}`), failure, message);
   });
 
-  it('of an unknown field of a kind with fields of its own are refused in its words', async () => {
+  it('are rejected for an unsupported Pod field selector with the Pod-specific message', async () => {
     const answer = await served.api.get('/api/v1/pods?fieldSelector=spec.foo%3Dbar');
     expectFailure(answer, '400 BadRequest', 'field label not supported: spec.foo');
   });

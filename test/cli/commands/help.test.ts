@@ -1,4 +1,4 @@
-// Help and completion: what the tables of commands and flags say, as a user asks for it.
+// Tests the help and shell completion that are generated from the command and flag tables.
 import { execFile } from 'node:child_process';
 import { describe, expect, it } from '@jest/globals';
 import { commands } from '../../../cli/command-table.js';
@@ -6,7 +6,7 @@ import { describeCommand } from '../../../cli/commands/help.js';
 import { runCommand } from '../../support/server-process.js';
 
 describe('help', () => {
-  it('begins with what people do and fits a screen', async () => {
+  it('lists every command and fits on one screen', async () => {
     const { stdout, code } = await runCommand(['help']);
     expect(code).toBe(0);
     const lines = stdout.split('\n');
@@ -15,7 +15,7 @@ describe('help', () => {
     for (const name of Object.keys(commands)) expect(stdout).toContain(`\n  ${name} `);
   });
 
-  it('tells of each command what it does and which flags it takes', async () => {
+  it('shows the description and flags of each command', async () => {
     for (const [name, command] of Object.entries(commands)) {
       const text = await describeCommand(name, command);
       expect(text).toContain(command.does);
@@ -27,13 +27,13 @@ describe('help', () => {
     expect((await runCommand(['serve', '--help'])).stdout).toBe(said);
   });
 
-  it('tells letters beside their names, and what is refused apart from what is ignored', async () => {
+  it('shows short flags next to long ones, and lists rejected flags separately', async () => {
     expect((await runCommand(['help', 'get'])).stdout).toContain('  -n, --namespace NAME ');
     const { stdout } = await runCommand(['help', 'etcd']);
     expect(stdout).toMatch(/\nNot implemented \(rejected if set\):\n {2}--discovery, /);
   });
 
-  it('names the forms of output that a command has, and no others', async () => {
+  it('lists only the output formats that the command supports', async () => {
     const { stdout } = await runCommand(['help', 'inspect']);
     expect(stdout).toMatch(/--output FORM +output format: yaml or json;/);
     expect(await runCommand(['inspect', '-o', 'wide'])).toMatchObject({
@@ -42,7 +42,7 @@ describe('help', () => {
     });
   });
 
-  it('finds the command that was meant', async () => {
+  it('suggests a similar command for a typo', async () => {
     expect(await runCommand(['servr'])).toMatchObject({
       code: 2,
       stderr: 'frontdesk: unknown command "servr"; did you mean serve?\n',
@@ -54,14 +54,14 @@ describe('help', () => {
   });
 });
 
-it('--version prints what version prints', async () => {
+it('--version prints the same output as the version command', async () => {
   const { stdout } = await runCommand(['--version']);
   expect(stdout).toMatch(/^frontdesk \d+\.\d+\.\d+\nKubernetes API v1\.\d+\.\d+\n$/);
   expect((await runCommand(['version'])).stdout).toBe(stdout);
 });
 
 describe('completion', () => {
-  /** What bash would offer for the words of a command line, the last of them unfinished. */
+  /** Returns bash's completions for the last of the given words. */
   async function offered(...words: string[]): Promise<string[]> {
     const { stdout: script } = await runCommand(['completion', 'bash']);
     const line = ['frontdesk', ...words].map((word) => `'${word}'`).join(' ');
@@ -73,7 +73,7 @@ describe('completion', () => {
     });
   }
 
-  it('of bash offers commands, verbs and the flags that the command takes', async () => {
+  it('completes commands, subcommands and flags in bash', async () => {
     expect(await offered('ins')).toEqual(['inspect']);
     expect(await offered('snapshot', 're')).toEqual(['restore']);
     expect(await offered('serve', '--in-m')).toEqual(['--in-memory']);
@@ -82,7 +82,7 @@ describe('completion', () => {
     expect(await offered('help', 'et')).toEqual(['etcd']);
   });
 
-  it('is there for zsh and fish, and for no shell unheard of', async () => {
+  it('supports zsh and fish, and rejects an unknown shell', async () => {
     expect((await runCommand(['completion', 'zsh'])).stdout).toMatch(/^#compdef frontdesk\n/);
     expect((await runCommand(['completion', 'fish'])).stdout).toContain('-l in-memory');
     expect(await runCommand(['completion', 'dos'])).toMatchObject({

@@ -1,4 +1,4 @@
-// frontdesk kubeconfig: for the admin, and for somebody else.
+// Tests `frontdesk kubeconfig` for the admin and for other users.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -25,7 +25,7 @@ async function made(...args: string[]): ReturnType<typeof readClientConfig> {
 const pem = (label: string): string => `-----BEGIN ${label}-----\nTUlJ\n-----END ${label}-----\n`;
 
 describe('frontdesk kubeconfig', () => {
-  it("prints the admin's", async () => {
+  it('prints the admin kubeconfig', async () => {
     expect((await kubeconfig()).stdout).toBe(server.server.kubeconfigs.ofAdmin());
   });
 
@@ -38,7 +38,7 @@ describe('frontdesk kubeconfig', () => {
     expect((await made(`--kubeconfig=${path}`, '--token=hers')).cluster).toEqual(cluster);
   });
 
-  it("makes one for somebody else, with nothing of the admin's", async () => {
+  it('generates a kubeconfig for another user without the admin credentials', async () => {
     const cluster = {
       server: server.server.url,
       'certificate-authority-data': server.authority.toString('base64'),
@@ -58,7 +58,7 @@ describe('frontdesk kubeconfig', () => {
     });
   });
 
-  it('makes it for the server that kubectl talks to, wherever that is', async () => {
+  it('uses the server of $KUBECONFIG', async () => {
     const ca = join(server.folder, 'ca.crt');
     await writeFile(ca, server.authority);
     const path = join(server.folder, 'of-the-laptop');
@@ -72,7 +72,7 @@ describe('frontdesk kubeconfig', () => {
     expect(stdout).toContain(server.authority.toString('base64'));
   });
 
-  it('takes nothing for a certificate that is none', async () => {
+  it('rejects a file that contains no certificate', async () => {
     const file = join(server.folder, 'bob');
     for (const content of ['', pem('PRIVATE KEY'), pem('CERTIFICATE REQUEST')]) {
       await writeFile(file, content);
@@ -84,7 +84,7 @@ describe('frontdesk kubeconfig', () => {
     }
   });
 
-  it('gives nobody the rights of the admin by mistake', async () => {
+  it('does not fall back to the admin credentials when user credentials are missing', async () => {
     const empty = await kubeconfig('--token=');
     expect(empty).toMatchObject({ code: 2, stdout: '' });
     expect(empty.stderr).toContain('--token: must not be empty');

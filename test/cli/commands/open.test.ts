@@ -137,7 +137,7 @@ describe('openBackup', () => {
     await expect(open(write('bad.db', bytes))).rejects.toThrow(message);
   });
 
-  it('rejects a directory that is no data directory', async () => {
+  it('rejects a directory that is not a data directory', async () => {
     await expect(open(folder)).rejects.toThrow('it has no member/snap/db');
   });
 

@@ -1,4 +1,4 @@
-// Who set what: from an object's changes to the mark of each line, and to the text of the log.
+// Tests how changes are attributed to field managers in the output of blame and log.
 import { describe, expect, it } from '@jest/globals';
 import { blamed } from '../../../cli/history/blame.js';
 import { textOf } from '../../../cli/history/log.js';
@@ -32,23 +32,23 @@ const after = pod('nginx:1.30', [
   managed('setter', later, containers({ 'f:image': leaf })),
 ]);
 
-/** Without times, which are the reader's own. */
+/** Returns the blame lines without timestamps, which depend on the local time zone. */
 const blamedLines = (object: KubernetesObject, marked: Marked): string[] =>
   blamed(object, marked)
     .split('\n')
     .map((line) => line.replace(/ {2}(?:\d{4}-\d\d-\d\d \d\d:\d\d:\d\d| {19}) {2}/, ' '));
 
-describe('the programs that made a change', () => {
-  it('are those whose entries are new', () => {
+describe('the field managers of a change', () => {
+  it('are those with new managedFields entries', () => {
     expect(writersOf(undefined, before, undefined)).toEqual({ managers: ['maker'], time: created });
     expect(writersOf(before, after, undefined)).toEqual({ managers: ['setter'], time: later });
   });
 
-  it('are those of the same second when no entry is new', () => {
+  it('are those with an entry from the same second if no entry is new', () => {
     expect(writersOf(after, after, '2026-01-02T03:05:00.678Z').managers).toEqual(['setter']);
   });
 
-  it('are unknown when no entry tells', () => {
+  it('are unknown if no entry matches', () => {
     const nobody = { managers: [], time: undefined };
     expect(writersOf(after, after, undefined)).toEqual(nobody);
     expect(writersOf(after, after, '2026-01-02T03:06:00Z')).toEqual(nobody);
@@ -58,7 +58,7 @@ describe('the programs that made a change', () => {
 describe('blame', () => {
   const change = { revision: 7, time: later, managers: ['setter'] };
 
-  it('keeps the mark of what a change leaves alone', () => {
+  it('keeps the attribution of unchanged lines', () => {
     const first = marksAfter(undefined, undefined, before, {
       revision: 5,
       time: created,
@@ -76,7 +76,7 @@ describe('blame', () => {
     ]);
   });
 
-  it('names the owners of what is older than the history, with the revision it was there by', () => {
+  it('shows the field owner and a revision bound for lines older than the history', () => {
     const lines = blamedLines(after, marksOfFirst(after, 6));
     expect(lines).toContain('≤6 setter    - image: nginx:1.30');
     expect(lines).toContain('≤6 maker   spec:');
@@ -88,13 +88,13 @@ describe('blame', () => {
 describe('log', () => {
   const change = { revision: 7, time: undefined, managers: ['setter'], user: 'alice' };
 
-  it('tells each field that changed', () => {
+  it('prints each changed field', () => {
     expect(textOf({ ...change, verb: 'updated', before, after })).toMatch(
       /^revision 7 +updated by alice with setter\n {4}spec\.containers\[web\]\.image: "nginx:1\.29" → "nginx:1\.30"\n$/,
     );
   });
 
-  it('does not tell what a Secret holds', () => {
+  it('redacts Secret data', () => {
     const secret = (value: string) => ({ kind: 'Secret', metadata: {}, data: { key: value } });
     const text = textOf({
       ...change,

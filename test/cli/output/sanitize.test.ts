@@ -1,4 +1,4 @@
-// What others have written reaches the terminal as text: tables, and the log of an object.
+// Tests that tables and object logs escape terminal control characters in untrusted strings.
 import { expect, it } from '@jest/globals';
 import { textOf } from '../../../cli/history/log.js';
 import { printable } from '../../../cli/output/sanitize.js';
@@ -7,20 +7,20 @@ import { TablePrinter } from '../../../cli/output/table.js';
 const clearing = '\u001b[2J';
 const title = '\u001b]0;mine\u0007';
 
-it('an order to the terminal is shown as people write it', () => {
+it('prints control characters in caret notation', () => {
   expect(printable(`a${clearing}b${title}`)).toBe('a^[[2Jb^[]0;mine^G');
   expect(printable('\u009b2J\u007f')).toBe('^[[2J^?');
   expect(printable('größer → 大')).toBe('größer → 大');
 });
 
-it('a cell of a table gives no orders', () => {
+it('escapes control characters in table cells', () => {
   const printer = new TablePrinter({ wide: false, namespaces: false, events: false, grows: false });
   const columnDefinitions = [{ name: 'Type', priority: 0 }];
   const text = printer.print({ columnDefinitions, rows: [{ cells: [`x${clearing}`] }] });
   expect(text).toBe('TYPE\nx^[[2J\n');
 });
 
-it('a name in the log of an object makes no line of its own', () => {
+it('escapes newlines in the user names of an object log', () => {
   const change = { revision: 5, verb: 'deleted', time: undefined, managers: [title] } as const;
   const user = `eve\nrevision 6  deleted by ada${clearing}`;
   const text = textOf({ ...change, user, before: undefined, after: undefined });

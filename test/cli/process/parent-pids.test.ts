@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { expect, it } from '@jest/globals';
 import { areAllThere, starters } from '../../../cli/process/parent-pids.js';
 
-it('whoever stands behind shells and npm counts, and they do, too', async () => {
-  // A shell whose parent is this process, and a child that it does not become.
+it('includes an intermediate shell and the process that started it', async () => {
+  // The shell is a child of this process. It forks its command instead of calling exec.
   const shell = spawn('sh', ['-c', 'sleep 60 & echo $!; wait'], {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
@@ -14,7 +14,7 @@ it('whoever stands behind shells and npm counts, and they do, too', async () => 
   await once(shell, 'close');
 });
 
-it('this process has its starters as long as it runs', () => {
+it('reports whether the ancestors of this process are unchanged', () => {
   expect(areAllThere(starters())).toBe(true);
   expect(areAllThere([1, 2])).toBe(false);
 });

@@ -18,10 +18,10 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-/** @returns what it answers, and whether it was compiled anew */
+/** Runs the script and returns its result and whether it was recompiled. */
 const runs = (): readonly [number, boolean] => {
   const { exports, keep } = runScript(script, kept);
-  // as: what `script` exports
+  // Safe because the script exports `sum`.
   return [(exports as { sum: (a: number, b: number) => number }).sum(2, 3), keep !== undefined];
 };
 
@@ -29,55 +29,55 @@ it('runs a script as a CommonJS module', () => {
   expect(runScript(script, undefined)).toMatchObject({ exports: { folder } });
 });
 
-it('reads it as UTF-8: what esbuild leaves in regular expressions is not ASCII', async () => {
+it('reads the script as UTF-8, because esbuild leaves non-ASCII in regular expressions', async () => {
   await writeFile(script, "module.exports = /^[0-9]+µs$/.test('5\\u00b5s');");
   expect(runScript(script, kept).exports).toBe(true);
 });
 
-it('compiles it once', () => {
+it('uses the cache on the second run', () => {
   runScript(script, kept).keep?.();
   expect(runs()).toEqual([5, false]);
 });
 
-it('compiles a script anew that has changed and is as long as before', async () => {
+it('recompiles a changed script of the same length', async () => {
   runScript(script, kept).keep?.();
   await writeFile(script, (await readFile(script, 'utf8')).replace('a + b', 'a * b'));
   expect(runs()).toEqual([6, true]);
 });
 
 it.each([
-  ['cut off', (bytes: Buffer) => bytes.subarray(0, bytes.length >> 1)],
+  ['truncated', (bytes: Buffer) => bytes.subarray(0, bytes.length >> 1)],
   ['empty', () => Buffer.alloc(0)],
   ['damaged', (bytes: Buffer) => Buffer.from(bytes).fill(0, bytes.length - 40)],
-])('does without what was kept and is %s', async (_, damage) => {
+])('ignores a cache file that is %s', async (_, damage) => {
   runScript(script, kept).keep?.();
   await writeFile(kept, damage(await readFile(kept)));
   expect(runs()).toEqual([5, true]);
 });
 
-it('runs nothing that others may have written', async () => {
+it('ignores a cache file that other users can write', async () => {
   runScript(script, kept).keep?.();
   await chmod(kept, 0o666);
   expect(runs()).toEqual([5, true]);
 });
 
-it('does not wait for a pipe in the place of what was kept', async () => {
+it('does not block if the cache file is a FIFO', async () => {
   await mkdir(join(folder, 'compiled'));
   execFileSync('mkfifo', [kept]);
   const module = new URL('../../../cli/process/v8-code-cache.js', import.meta.url).href;
   const run = `const { runScript } = await import(process.argv[1]); runScript(...process.argv.slice(2));`;
-  // In a process of its own: waiting would stop this one.
+  // Use a child process, because a blocking read would hang the test process.
   execFileSync(process.execPath, ['--input-type=module', '-e', run, module, script, kept], {
     timeout: 10_000,
   });
 });
 
-it('runs where what was kept cannot be read', async () => {
+it('runs if the cache cannot be read', async () => {
   await mkdir(kept, { recursive: true });
   expect(runs()).toEqual([5, true]);
 });
 
-it('runs where nothing can be kept', async () => {
+it('runs if the cache cannot be written', async () => {
   await writeFile(join(folder, 'compiled'), '');
   await chmod(folder, 0o500);
   const { keep } = runScript(script, kept);
