@@ -86,7 +86,7 @@ describe('startCluster', () => {
 
   it('says what it takes itself, and what a user is', async () => {
     const wrong = (value: unknown) => value as never; // as: JavaScript takes anything
-    await expect(start(wrong(null))).rejects.toThrow('an object with options, not null');
+    await expect(start(wrong(null))).rejects.toThrow('an options object, not null');
     const cluster = await start();
     const user = "expected a user, such as { name: 'alice' }, not 'alice'";
     await expect(cluster.addUser(wrong('alice'))).rejects.toThrow(user);
