@@ -46,12 +46,12 @@ describe('cluster event log messages', () => {
     ],
     [
       { type: 'snapshot-failed', other: b, why: 'no room' },
-      'snapshot from b could not be kept: no room',
+      'snapshot from b could not be saved: no room',
       'failed to save incoming database snapshot',
     ],
     [{ type: 'member-added', member: added }, 'member http://13:2380 added', 'added member'],
     [{ type: 'member-removed', member: c }, 'member c removed', 'removed member'],
-    [{ type: 'member-promoted', member: c }, 'member c may vote now', 'promote member'],
+    [{ type: 'member-promoted', member: c }, 'member c promoted to voter', 'promote member'],
     [
       { type: 'compacted', revision: 9 },
       'history up to revision 9 compacted',

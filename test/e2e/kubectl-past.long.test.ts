@@ -115,7 +115,7 @@ describe('kubectl in the past', () => {
     expect(code).toBe(1);
     // What stands behind `eval "$(…)" &&` is not done in the present.
     expect(stdout).toBe('false\n');
-    expect(stderr).toMatch(/revision 999999 is yet to come: the newest is \d+/);
+    expect(stderr).toMatch(/revision 999999 is in the future: the current revision is \d+/);
   });
 });
 

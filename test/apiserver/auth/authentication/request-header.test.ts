@@ -112,7 +112,7 @@ it('requires allowed names if users and proxies share a CA', async () => {
   const file = join(folder, 'ca.crt');
   await expect(
     startCluster({ requestheaderClientCaFile: file, clientCaFile: file }),
-  ).rejects.toThrow('users have certificates of this authority, too');
+  ).rejects.toThrow('this CA also signs user certificates');
 });
 
 it('treats only the allowed names as proxies if users and proxies share a CA', async () => {

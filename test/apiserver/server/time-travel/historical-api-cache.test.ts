@@ -122,11 +122,11 @@ describe('the past', () => {
     await store.compact(10);
     await expect(ask(9)).rejects.toMatchObject({
       code: 410,
-      message: 'revision 9 is compacted away: the oldest there is is 10',
+      message: 'revision 9 has been compacted: the oldest available revision is 10',
     });
     await expect(ask(21)).rejects.toMatchObject({
       code: 400,
-      message: 'revision 21 is yet to come: the newest is 20',
+      message: 'revision 21 is in the future: the current revision is 20',
     });
   });
 });
