@@ -1,4 +1,4 @@
-// Which texts of addresses and ranges are taken: everybody who reads one must see the same addresses in it.
+// Tests that IP and CIDR validation rejects notations that parsers interpret differently.
 import { expect, it } from '@jest/globals';
 import { isCanonicalIp, isCidr, isInterfaceAddress } from '../../../apiserver/apimachinery/ip.js';
 

@@ -1,5 +1,5 @@
-// Texts that clients choose are read in one pass. With an expression that goes back, each of these takes from minutes
-// to centuries.
+// Tests that client-controlled strings are parsed in linear time. With a backtracking regular
+// expression, each of these inputs would take minutes or far longer.
 import { describe, expect, it } from '@jest/globals';
 import { isIp } from '../../../apiserver/apimachinery/ip.js';
 import { goDuration } from '../../../apiserver/apimachinery/duration.js';
@@ -16,46 +16,46 @@ import { JsonValues } from '../../../store/etcd-server/http/json-stream-splitter
 const longest = 1_000_000;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-describe('a text of a megabyte', () => {
-  it('that begins like a duration is none', () => {
+describe('parsing a 1 MB string', () => {
+  it('rejects a string that starts like a duration', () => {
     expect(goDuration(`${'1'.repeat(longest)}x`)).toBeUndefined();
     expect(goDuration('0h'.repeat(longest / 2))).toBeUndefined();
     expect(goDuration('1.5h30m.5s')).toBe(5_400_500 + 1_800_000);
   });
 
-  it('of groups and colons is no address', () => {
+  it('rejects repeated IPv6 groups as an IP address', () => {
     expect(isIp('1:'.repeat(longest / 2))).toHaveLength(1);
     expect(isIp('0000:0000:0000:0000:0000:1111:255.255.255.255')).toEqual([]);
   });
 
-  it('full of PEM heads holds no certificate', () => {
+  it('finds no certificate in repeated PEM BEGIN lines', () => {
     const heads = '-----BEGIN CERTIFICATE-----\n'.repeat(longest / 28);
     expect([...pemBlocks(heads)]).toEqual([]);
     expect(certificateProblem(base64(heads))).toContain('at least one CERTIFICATE');
     expect([...pemBlocks(`${heads}AAAA\n-----END CERTIFICATE-----`)]).toHaveLength(1);
   });
 
-  it('full of brackets is no field', () => {
+  it('rejects repeated brackets as a fieldPath', () => {
     const at = new Place(undefined);
     const fieldPath = `metadata.labels${"['".repeat(longest / 2)}`;
     variableRefs.fieldRef({ apiVersion: 'v1', fieldPath }, at);
     expect(at.errors).toHaveLength(1);
   });
 
-  it("full of initiators' beginnings is no initiator", () => {
+  it('rejects repeated IQN prefixes as an iSCSI name', () => {
     const at = new Place(undefined, 'iscsi');
     const iqn = 'iqn.2001-04.'.repeat(longest / 12);
     sharedSources.iscsi({ targetPortal: 'a', iqn, lun: 0 }, at);
     expect(at.errors.map(({ field }) => field)).toEqual(['iscsi.iqn']);
   });
 
-  it('of quotes and backslashes is no JSON', () => {
+  it('rejects an unterminated JSON string of escaped quotes', () => {
     const values = new JsonValues(2 * longest);
     values.push(Buffer.from(`1234567890123456 "${'\\"'.repeat(longest / 2)}\\`));
     expect(() => values.end()).toThrow('invalid JSON');
   });
 
-  it('of blanks is an empty list, and a place in an error', () => {
+  it('skips whitespace in a JSON array and reports an error that follows it', () => {
     const blanks = ' \n\r\t'.repeat(longest / 4);
     const doubled: string[] = [];
     const onDuplicate = (path: string): number => doubled.push(path);
@@ -65,7 +65,7 @@ describe('a text of a megabyte', () => {
     );
   });
 
-  it('of lists in a list is read whole, each item in its place', () => {
+  it('parses many nested arrays and reports the paths of duplicate keys', () => {
     const many = '[1],'.repeat(longest / 4);
     const told: string[] = [];
     const onDuplicate = (path: string): number => told.push(path);
@@ -74,7 +74,7 @@ describe('a text of a megabyte', () => {
     expect(told).toEqual(['[250000][0].a', '[250001][1].b']);
   });
 
-  it('is no selector', () => {
+  it('rejects invalid field and label selectors', () => {
     expect(() => parseFieldSelector('!'.repeat(longest))).toThrow('invalid selector');
     expect(() => parseLabelSelector(`a${' '.repeat(60_000)}b`)).toThrow('unable to parse');
   });

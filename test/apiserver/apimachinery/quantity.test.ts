@@ -1,4 +1,4 @@
-// Quantities: exact values, Go's canonical text, Go's errors.
+// Tests resource quantities: exact arithmetic, and Go-compatible formatting and errors.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -44,19 +44,19 @@ describe('quantities', () => {
     expect(canonicalQuantity(text)).toBe(canonical);
   });
 
-  it('takes numbers for their text', () => {
+  it('accepts numbers as well as strings', () => {
     expect(canonicalQuantity(2)).toBe('2');
     expect(canonicalQuantity(0.25)).toBe('250m');
     expect(canonicalQuantity(12345678901234567n)).toBe('12345678901234567');
   });
 
-  it.each(['', 'abc', '1.2.3', '1 Gi', '--1', 'Gi', '.', {}, true])('refuses %p', (value) => {
+  it.each(['', 'abc', '1.2.3', '1 Gi', '--1', 'Gi', '.', {}, true])('rejects %p', (value) => {
     expect(quantityError(value)).toBe(
       "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
     );
   });
 
-  it('refuses an unknown suffix in its own words', () => {
+  it('rejects an unknown suffix with a specific message', () => {
     expect(quantityError('1GiGi')).toBe("unable to parse quantity's suffix");
     expect(quantityError('1e999999')).toBe("unable to parse quantity's suffix");
   });
@@ -71,7 +71,7 @@ describe('quantities', () => {
     expect(quantityValue(q('-1100m'))).toBe(-1n);
   });
 
-  it('prints what it reads back as the same value', () => {
+  it('round-trips through formatting and parsing', () => {
     const suffixes = ['', 'n', 'u', 'm', 'k', 'M', 'G', 'Ki', 'Mi', 'Gi', 'e3', 'E-2'];
     fc.assert(
       fc.property(
@@ -82,7 +82,8 @@ describe('quantities', () => {
           const parsed = q(`${whole}.${part}${suffix}`);
           const again = q(formatQuantity(parsed));
           if (parsed.format === 'BinarySI') {
-            // Whole bytes; those that 1024 does not divide have no suffix and read back as decimal, as in Go.
+            // Binary quantities are whole bytes. One that is not a multiple of 1024 has no suffix
+            // and parses back as decimal, as in Go.
             expect(quantityValue(again)).toBe(quantityValue(parsed));
           } else {
             expect(again.nano).toBe(parsed.nano);

@@ -1,4 +1,4 @@
-// Quoting as Go's %q.
+// Tests that strings are quoted like Go's %q verb.
 import { describe, expect, it } from '@jest/globals';
 import { quote } from '../../../apiserver/apimachinery/api-error.js';
 

@@ -1,4 +1,4 @@
-// Times: RFC 3339 in and out, and Go's words for what is none.
+// Tests RFC 3339 parsing and formatting, and Go-compatible error messages.
 import { describe, expect, it } from '@jest/globals';
 import {
   formatMicroTime,
@@ -24,7 +24,7 @@ describe('times', () => {
     expect(formatTime(parseTime(text)!)).toBe(utc);
   });
 
-  it('takes for a time exactly what it can read', () => {
+  it('isRfc3339 accepts exactly the strings that parseTime parses', () => {
     for (const month of ['00', '01', '02', '04', '12', '13'])
       for (const day of ['00', '01', '28', '29', '30', '31', '32'])
         for (const clock of ['00:00:00', '23:59:59', '24:00:00', '12:60:00', '12:00:60', '1:00:00'])
@@ -54,11 +54,11 @@ describe('times', () => {
     ],
     ['2026-01-02T03:04:05Zx', 'parsing time "2026-01-02T03:04:05Zx": extra text: "x"'],
     ['', 'parsing time "" as "2006-01-02T15:04:05Z07:00": cannot parse "" as "2006"'],
-  ])('says of %p what Go says', (text, message) => {
+  ])("reports Go's error message for %p", (text, message) => {
     expect(timeError(text)).toBe(message);
   });
 
-  it('asks a MicroTime for exactly six digits', () => {
+  it('requires exactly six fractional digits in a MicroTime', () => {
     expect(timeError('2026-01-02T03:04:05.000000Z', 'microTime')).toBeUndefined();
     expect(timeError('2026-01-02T03:04:05Z', 'microTime')).toContain(
       'cannot parse "Z" as ".000000"',
@@ -67,7 +67,7 @@ describe('times', () => {
 });
 
 it.each(['0000', '1969', '2026', '2108', '2110', '9999'])(
-  'the last instant of %s stays in it',
+  'does not round the last instant of %s into the next year',
   (year) => {
     for (const fraction of ['9999', '99997', '999999', '999999999']) {
       const ms = parseTime(`${year}-12-31T23:59:59.${fraction}Z`) ?? 0;

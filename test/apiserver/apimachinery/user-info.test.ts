@@ -1,4 +1,4 @@
-// Who takes turns with whom where much is asked.
+// Tests the fairness key under which a user's requests are queued.
 import { expect, it } from '@jest/globals';
 import { askerOf } from '../../../apiserver/apimachinery/user-info.js';
 
@@ -7,6 +7,6 @@ it.each([
   ['system:serviceaccount:shop:a', 'system:serviceaccounts:shop'],
   ['system:serviceaccount:shop:b', 'system:serviceaccounts:shop'],
   ['system:serviceaccount:kube-system:a', 'system:serviceaccount:kube-system:a'],
-])('%s waits as %s', (name, asker) => {
+])('%s has the fairness key %s', (name, asker) => {
   expect(askerOf({ name, uid: '', groups: [], extra: {} })).toBe(asker);
 });

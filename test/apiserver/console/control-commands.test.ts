@@ -1,4 +1,4 @@
-// What viewers ask of several members, each with obstacles of its own.
+// Tests console control commands against several members, each with its own fault injector.
 import { describe, expect, it } from '@jest/globals';
 import { LocalLink } from '../../../apiserver/console/member-link.js';
 import { Orders } from '../../../apiserver/console/control-commands.js';
@@ -50,8 +50,8 @@ const state = (member: string, now: 'gone' | 'paused' | 'runs'): Fact => ({
   ...{ type: 'state', at: 0, member, state: now },
 });
 
-describe('a held write', () => {
-  it('makes all members patient, and opens the gate for the next at all of them', () => {
+describe('a paused write', () => {
+  it('suspends timeouts and clears the breakpoint on all members', () => {
     const { orders, obstacles, hold } = cluster();
     hold();
     expect(obstacles.map(({ isPatient }) => isPatient)).toEqual([true, true, true]);
@@ -61,7 +61,7 @@ describe('a held write', () => {
   });
 
   it.each(['gone', 'paused'] as const)(
-    'is waited for by nobody when its member is %s: deadlines go on',
+    'no longer suspends timeouts once its member is %s',
     (now) => {
       const { orders, obstacles, hold } = cluster();
       hold();
@@ -71,7 +71,7 @@ describe('a held write', () => {
   );
 });
 
-it('a member that was killed and is back knows where the next write is to be held', () => {
+it('restores breakpoints on a member that restarts', () => {
   const { orders, obstacles } = cluster();
   orders.give({ type: 'hold', gate: 'disk', client: 'kubectl' });
   orders.hear(state('member-2', 'gone'));
@@ -80,7 +80,7 @@ it('a member that was killed and is back knows where the next write is to be hel
   expect(obstacles[1]?.armed).toEqual(['disk']);
 });
 
-it('faults are told to everybody, and mended', () => {
+it('broadcasts an event when a fault is injected or healed', () => {
   const { orders, obstacles, told } = cluster();
   orders.give({ type: 'fault', member: 'member-2', fault: 'cut off' });
   orders.give({ type: 'fault', member: 'member-3', fault: 'slow disk' });
@@ -92,7 +92,7 @@ it('faults are told to everybody, and mended', () => {
   );
 });
 
-it('the leader that was struck can be mended as the leader, though nobody or another leads now', () => {
+it('heals the former leader by the name "leader" after leadership has moved', () => {
   const { orders, obstacles } = cluster();
   const figures = { term: 1, saved: 1, committed: 1, applied: 1, revision: 1 };
   const leads = (member: string): void => {

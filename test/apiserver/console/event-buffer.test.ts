@@ -1,4 +1,4 @@
-// What somebody who comes late is told of a busy cluster.
+// Tests which events of a busy cluster are replayed to a viewer that connects late.
 import { describe, expect, it } from '@jest/globals';
 import { Chronicle } from '../../../apiserver/console/event-buffer.js';
 import type { Fact } from '../../../apiserver/console/events.js';
@@ -9,7 +9,7 @@ const request = (id: string, verb: string): Fact => ({
   ...{ plural: 'pods', namespace: 'default', name: id },
 });
 
-/** More than is remembered, of requests that come and go. */
+/** Overflows the buffer with the events of completed requests. */
 function passTime(chronicle: Chronicle): void {
   for (let at = 0; at < 5_000; at++) {
     const id = `passing-${at}`;
@@ -25,8 +25,8 @@ const told = (chronicle: Chronicle, id: string): readonly string[] =>
     .filter((fact) => 'id' in fact && fact.id === id)
     .map(({ type }) => type);
 
-describe('after a lot has happened', () => {
-  it('a write that is held since before can still be seen, and let go', () => {
+describe('after the event buffer overflows', () => {
+  it('retains the events of a paused write until it ends', () => {
     const chronicle = new Chronicle();
     chronicle.tell([request('held', 'create'), { ...of, type: 'user', id: 'held', user: 'ada' }]);
     chronicle.tell([{ ...of, type: 'held', id: 'held', gate: 'admission' }]);
@@ -38,7 +38,7 @@ describe('after a lot has happened', () => {
     expect(told(chronicle, 'held')).toEqual([]);
   });
 
-  it('watches are known that are open, but for those of a member that is gone', () => {
+  it('retains open watches until their member stops', () => {
     const chronicle = new Chronicle();
     chronicle.tell([request('watch', 'watch')]);
     passTime(chronicle);

@@ -1,4 +1,4 @@
-// The stream to browsers of all manners, over a real socket.
+// Tests the event stream with fast and slow clients over a real socket.
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -20,7 +20,7 @@ beforeAll(async () => {
     new EventStream(response, chronicle, () => Promise.resolve({}), undefined, isWelcome).run();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo; // as: it listens on TCP
+  const { port } = server.address() as AddressInfo; // Safe because the server listens on TCP.
   viewer = new Viewer(new URL(`http://127.0.0.1:${port}/`), '');
 });
 afterAll(async () => {
@@ -38,7 +38,7 @@ const fact = (id: string): Fact => ({
   member: '',
 });
 
-it('a browser that does not read is waited for by nobody, and begins anew when it does', async () => {
+it('a slow client does not block others and is resynchronized when it resumes', async () => {
   const slow = await viewer.look();
   slow.answer.pause();
   const quick = await viewer.look();
@@ -47,7 +47,7 @@ it('a browser that does not read is waited for by nobody, and begins anew when i
     await quick.fact('answered', ({ id }) => id === `${at}`);
   }
   expect(quick.hellos).toBe(1);
-  // 40 MB were told: what waits for the slow one is not in memory.
+  // Although 40 MB were emitted, the backlog of the slow client is not buffered.
   expect(responses[0]?.writableLength).toBeLessThan(1_000_000);
   slow.answer.resume();
   await slow.fact('answered', ({ id }) => id === '399');

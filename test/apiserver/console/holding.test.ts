@@ -1,4 +1,4 @@
-// A write that somebody holds, on a real server by way of its page.
+// Tests pausing writes at breakpoints through the console of a real server.
 import type { ClientRequest } from 'node:http';
 import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -31,21 +31,22 @@ const create = (name: string, agent = 'kubectl/v1.36.0'): Promise<Answer> =>
   server.post(configmaps, configmap(name), { 'User-Agent': agent, 'Audit-Id': `create-${name}` });
 const hold = (gate: Gate) => viewer.give({ type: 'hold', gate, client: 'kubectl' });
 
-it('is for who runs the server, and no user is told otherwise', async () => {
+it('denies control commands to a viewer that authenticated with an API token', async () => {
   const { json } = await server.post(
     '/api/v1/namespaces/default/serviceaccounts/default/token',
     {},
   );
-  const { token } = json['status'] as { token: string }; // as: a TokenRequest has one
+  // Safe because a TokenRequest status has a token.
+  const { token } = json['status'] as { token: string };
   const user = await Viewer.enter(new URL(`/?token=${token}`, viewer.url).href);
   expect((await user.look()).hello).toMatchObject({ mayControl: false });
   expect(await user.give({ type: 'release', id: 'any' })).toMatchObject({ code: 403 });
   user.leave();
 });
 
-describe('the next write of kubectl', () => {
+describe('a breakpoint on the next kubectl write', () => {
   it.each(['admission', 'transaction', 'disk'] as const)(
-    'waits before %s until it is let go; others go on',
+    'pauses the write before %s until released, without blocking other clients',
     async (gate) => {
       expect(await hold(gate)).toMatchObject({ code: 204 });
       expect(await create(`other-${gate}`, 'controller/v1')).toMatchObject({ code: 201 });
@@ -62,24 +63,27 @@ describe('the next write of kubectl', () => {
   it.each([
     ['admission', 'early'],
     ['transaction', 'late'],
-  ] as const)('is never written when its client leaves it held before %s', async (gate, name) => {
-    await hold(gate);
-    const left = leaving(name);
-    const { id } = await sight.fact('held', (fact) => fact.id === `create-${name}`);
-    left.destroy();
-    await sight.fact('released', (fact) => fact.id === id);
-    expect(await create(`after-${name}`)).toMatchObject({ code: 201 });
-    expect(await server.ask(`${configmaps}/${name}`)).toMatchObject({ code: 404 });
-    expect(logged).not.toContain('request failed');
-    expect(await viewer.give({ type: 'release', id })).toMatchObject({
-      code: 400,
-      text: expect.stringContaining('not paused'),
-    });
-  });
+  ] as const)(
+    'discards the write if the client disconnects while paused before %s',
+    async (gate, name) => {
+      await hold(gate);
+      const left = leaving(name);
+      const { id } = await sight.fact('held', (fact) => fact.id === `create-${name}`);
+      left.destroy();
+      await sight.fact('released', (fact) => fact.id === id);
+      expect(await create(`after-${name}`)).toMatchObject({ code: 201 });
+      expect(await server.ask(`${configmaps}/${name}`)).toMatchObject({ code: 404 });
+      expect(logged).not.toContain('request failed');
+      expect(await viewer.give({ type: 'release', id })).toMatchObject({
+        code: 400,
+        text: expect.stringContaining('not paused'),
+      });
+    },
+  );
 });
 
-describe('deadlines', () => {
-  it('stand still for a held write, and for what waits behind it', async () => {
+describe('request timeouts', () => {
+  it('are suspended for a paused write and for writes queued behind it', async () => {
     const clock = new ManualClock();
     const patient = await TestServer.start([], { obstacles: new Obstacles(clock) });
     const inside = await patient.server.openConsole({ port: 0, mayControl: true });
@@ -91,7 +95,7 @@ describe('deadlines', () => {
     const { id } = await seen.fact('held');
     const behind = patient.post(configmaps, configmap('behind'), { 'Audit-Id': 'behind' });
     await seen.fact('asks', (fact) => fact.id === 'behind');
-    // Four times what a request may take.
+    // Advance by four times the request timeout.
     clock.advance(4 * 60_000);
     await looking.give({ type: 'release', id });
     expect([await held, await behind]).toMatchObject([{ code: 201 }, { code: 201 }]);
@@ -100,8 +104,8 @@ describe('deadlines', () => {
   });
 });
 
-describe('two viewers with opposite wishes', () => {
-  it('see the same: the later one counts', async () => {
+describe('conflicting commands from two viewers', () => {
+  it('applies the later command and notifies both viewers', async () => {
     const other = await Viewer.enter(page.newLink());
     const theirs = await other.look();
     await hold('admission');
@@ -116,25 +120,25 @@ describe('two viewers with opposite wishes', () => {
   });
 });
 
-describe('orders', () => {
+describe('control commands', () => {
   it.each([
     [{ type: 'hold', gate: 'nowhere', client: 'kubectl' }, 'invalid control command'],
     [{ type: 'fault', member: 'nobody', fault: 'cut off' }, 'member nobody not found'],
     [{ type: 'fault', member: 'default', fault: 'kill' }, 'cannot stop itself'],
-  ])('%j: %s', async (order, why) => {
+  ])('rejects %j: %s', async (order, why) => {
     expect(await viewer.give(order)).toMatchObject({
       code: 400,
       text: expect.stringContaining(why),
     });
   });
 
-  it('of more than some kilobytes are not read', async () => {
+  it('rejects a body larger than a few kilobytes', async () => {
     const answer = await viewer.give({ type: 'release', id: 'x'.repeat(10_000) });
     expect(answer.code).toBeGreaterThanOrEqual(400);
   });
 });
 
-/** A create whose client can leave. */
+/** Starts a create request that the test can abort. */
 function leaving(name: string): ClientRequest {
   const options = server.options(configmaps, {
     method: 'POST',

@@ -1,4 +1,4 @@
-// The keys as the page sees them, on a real server with bad input: many, large, forgotten, forbidden.
+// Tests the key browser on a real server with many, large, compacted and forbidden keys.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { AtOnce } from '../../../apiserver/console/concurrency-limit.js';
 import { ConsoleServer } from '../../../apiserver/console/console-server.js';
@@ -46,8 +46,8 @@ afterAll(() => server.stop());
 const at = (key: string, more = ''): string =>
   `/key?key=${encodeURIComponent(`/registry/${key}`)}${more}`;
 
-describe('a key', () => {
-  it('shows its object as YAML, and how it came to be so', async () => {
+describe('key details', () => {
+  it('include the object as YAML and its change history', async () => {
     await server.post(configmaps, configmap('told', { greeting: 'hello' }));
     const patch = { method: 'PATCH', headers: { 'Content-Type': 'application/merge-patch+json' } };
     await server.ask(`${configmaps}/told`, { ...patch, body: '{"data":{"greeting":"bye"}}' });
@@ -57,8 +57,8 @@ describe('a key', () => {
     expect(history[1]?.changes).toEqual([{ path: 'data.greeting', old: 'hello', new: 'bye' }]);
   });
 
-  it('of a Secret is hidden until it is asked for, in its history, too', async () => {
-    // What kubectl apply sends holds all of it twice.
+  it('redact a Secret and its history until it is revealed', async () => {
+    // kubectl apply repeats the data in an annotation.
     const metadata = { name: 's', annotations: { applied: 'password: c2VjcmV0' } };
     const secret = { kind: 'Secret', metadata, data: { password: 'c2VjcmV0' } };
     await server.post('/api/v1/namespaces/default/secrets', secret);
@@ -70,14 +70,14 @@ describe('a key', () => {
     );
   });
 
-  it('with a name that a shell would carry out stands in quotes in the command for it', async () => {
+  it('quote shell metacharacters in the etcdctl command', async () => {
     const role = { kind: 'ClusterRole', metadata: { name: 'x;touch ${IFS}here' }, rules: [] };
     await server.post('/apis/rbac.authorization.k8s.io/v1/clusterroles', role);
     const { etcdctl } = await viewer.json<Key>(at('clusterroles/x;touch ${IFS}here'));
     expect(etcdctl).toBe("etcdctl get '/registry/clusterroles/x;touch ${IFS}here'");
   });
 
-  it('of a megabyte says so, and shows how it begins', async () => {
+  it('truncate a 1 MB value and report its size', async () => {
     const made = await server.post(configmaps, configmap('big', { all: 'x'.repeat(1_000_000) }));
     expect(made.code).toBe(201);
     const { value = '' } = await viewer.json<Key>(at('configmaps/default/big'));
@@ -90,12 +90,12 @@ describe('a key', () => {
     ['/key', 404],
     ['/keys?revision=yesterday', 400],
     ['/keys?revision=999999999', 400],
-  ])('%s is answered with %d', async (path, code) => {
+  ])('%s returns %d', async (path, code) => {
     expect(await viewer.get(path)).toMatchObject({ code });
   });
 });
 
-it('a table shows the name of what cannot be read, and all the others', async () => {
+it('a table lists an undecodable object by name', async () => {
   const store = await connectEtcd({ endpoints: [etcdUrl] });
   const key = new TextEncoder().encode('/registry/pods/kube-system/foreign');
   const value = new TextEncoder().encode('k8s\0protobuf');
@@ -107,8 +107,8 @@ it('a table shows the name of what cannot be read, and all the others', async ()
   expect(rows.map(([name, ready]) => [name, ready])).toEqual([['foreign', '<unknown>']]);
 });
 
-describe('a page that asks without end', () => {
-  it('is told to wait, and holds up nobody', async () => {
+describe('too many concurrent console requests', () => {
+  it('are rejected with 429 and do not block the API', async () => {
     const lists = new AtOnce(2);
     const ends: (() => void)[] = [];
     const list = (): Promise<void> => lists.run(() => new Promise((resolve) => ends.push(resolve)));
@@ -123,8 +123,8 @@ describe('a page that asks without end', () => {
   });
 });
 
-describe('a moment', () => {
-  it('that was compacted is refused with the oldest there is', async () => {
+describe('a historical revision', () => {
+  it('returns 410 with the oldest available revision once compacted', async () => {
     const { revision } = await viewer.json<Keys>('/keys');
     await server.post(configmaps, configmap('later'));
     await viewer.give({ type: 'compact', revision: revision + 1 });
@@ -140,7 +140,7 @@ describe('a moment', () => {
 });
 
 describe('the history of a key with large values', () => {
-  it('has as many of the newest changes as fit into some megabytes', async () => {
+  it('is limited to the newest changes that fit in a few megabytes', async () => {
     const store = await startStore({ listenClientUrls: [] });
     const key = new TextEncoder().encode('/registry/configmaps/default/large');
     const valueBytes = 100_000;
@@ -160,7 +160,7 @@ describe('the history of a key with large values', () => {
   });
 });
 
-describe('a folder of 100,000 keys', () => {
+describe('a prefix with 100,000 keys', () => {
   let store: Store;
   beforeAll(async () => {
     store = await startStore({ listenClientUrls: [] });
@@ -185,7 +185,7 @@ describe('a folder of 100,000 keys', () => {
   });
   afterAll(() => store.stop());
 
-  it('is listed whole, in pages, and hides nothing behind it', async () => {
+  it('is listed completely in pages, as are the keys after it', async () => {
     const names = new Set<string>();
     let pages = 0;
     for await (const { count, keys } of new Registry(store.kv, '/registry').keys(0, () => true)) {
@@ -200,8 +200,8 @@ describe('a folder of 100,000 keys', () => {
   });
 });
 
-describe('a viewer who may not read everything', () => {
-  /** As RBAC will be: this user may list configmaps of one namespace, and nodes. */
+describe('a viewer with limited permissions', () => {
+  /** Stands in for RBAC: the user may list nodes, and ConfigMaps in one namespace. */
   const authorizer: Authorizer = {
     authorize: ({ resource }) => ({
       allowed:
@@ -211,7 +211,7 @@ describe('a viewer who may not read everything', () => {
     }),
   };
 
-  it('sees neither keys, nor changes, nor requests of the rest', async () => {
+  it('sees no keys, changes or requests of other resources', async () => {
     const { recorded, link } = server.server;
     const store = await connectEtcd({ endpoints: [etcdUrl] });
     const resourceOf = resourcesOfKeys(new Catalog(builtInResources(kinds)), new KeyLayout());

@@ -1,4 +1,5 @@
-// What becomes of holds and faults when nobody looks at the page any more, on a store without an API.
+// Tests what happens to breakpoints and faults when the last viewer disconnects. Uses a store
+// without an API server.
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { ConsoleServer } from '../../../apiserver/console/console-server.js';
 import { LocalLink } from '../../../apiserver/console/member-link.js';
@@ -30,26 +31,27 @@ afterEach(async () => {
 
 const lookMs = 10_000;
 
-/** The server has noticed: only then does it count who looks. */
+/** Disconnects the viewer and waits until the server has noticed. */
 async function leave(viewer: Viewer, { answer }: Sight): Promise<void> {
   const left = new Promise((resolve) => answer.once('close', resolve));
   viewer.leave();
   await left;
-  // Its side of the connection is told by the system, some turns later: an answer to a later request comes after that.
+  // The server sees the close a few event-loop iterations later. The response to a subsequent
+  // request arrives after that.
   await viewer.get('/');
 }
 
-/** A write of kubectl meets the gate that is shut for it. */
+/** Sets a breakpoint and pauses a kubectl write at it. */
 async function heldWrite(viewer: Viewer): Promise<{ readonly held: Promise<void> }> {
   await viewer.give({ type: 'hold', gate: 'admission', client: 'kubectl' });
   obstacles.meet('write', 'kubectl/v1');
   const held = obstacles.at('admission', 'write') ?? Promise.resolve();
-  // Facts are gathered for a moment.
+  // Events are batched, so flush the batch.
   clock.advance(100);
   return { held };
 }
 
-it('deadlines go on when a write ends that was held while the last viewer left', async () => {
+it('resumes timeouts when a paused write ends after the last viewer disconnected', async () => {
   const viewer = await Viewer.enter(page.newLink());
   const sight = await viewer.look();
   const { held } = await heldWrite(viewer);
@@ -66,7 +68,7 @@ it('deadlines go on when a write ends that was held while the last viewer left',
   expect(obstacles.patience.monotonic() - before).toBe(holdMsMax);
 });
 
-it('a gate that nobody watches any more holds no write', async () => {
+it('clears breakpoints after the last viewer disconnects', async () => {
   const viewer = await Viewer.enter(page.newLink());
   const sight = await viewer.look();
   await viewer.give({ type: 'hold', gate: 'admission', client: 'kubectl' });
@@ -76,7 +78,7 @@ it('a gate that nobody watches any more holds no write', async () => {
   expect(obstacles.armed).toEqual([]);
 });
 
-it('who comes back sees that a member is still cut off', async () => {
+it('shows a reconnecting viewer that a member is still partitioned', async () => {
   const viewer = await Viewer.enter(page.newLink());
   const sight = await viewer.look();
   await viewer.give({ type: 'fault', member: 'default', fault: 'cut off' });

@@ -1,4 +1,4 @@
-// What the page is told of a busy server.
+// Tests which requests of a busy server are recorded for the console.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Recorder } from '../../../apiserver/console/recorder.js';
 import type { Fact } from '../../../apiserver/console/events.js';
@@ -38,7 +38,7 @@ const come = (
 ): boolean | undefined =>
   trace.mark?.('received', { id, method: 'GET', path: '/api/v1/pods', search, userAgent });
 
-it('fifty requests a second are told one by one, of the others how many there were', () => {
+it('records 50 requests per second in detail and only counts the rest', () => {
   const { clock, trace, facts, stop } = recorded();
   clock.advance(1_000);
   const followed = Array.from({ length: 200 }, (_, index) => come(trace, `r${index}`));
@@ -52,7 +52,7 @@ it('fifty requests a second are told one by one, of the others how many there we
   expect(trace.mark).toBeUndefined();
 });
 
-it('whoever asks for watches without end, known or not, does not fill the page', () => {
+it('limits the number of recorded watches', () => {
   const { trace, stop } = recorded();
   const followed = Array.from({ length: 500 }, (_, index) =>
     come(trace, `w${index}`, 'anybody', 'watch=1'),
@@ -61,7 +61,7 @@ it('whoever asks for watches without end, known or not, does not fill the page',
   stop();
 });
 
-it("people's commands and watches are told whatever else comes", () => {
+it('records kubectl requests and watches even above the sampling limit', () => {
   const { trace, stop } = recorded();
   for (let index = 0; index < 200; index++) come(trace, `r${index}`);
   expect(come(trace, 'mine', 'kubectl/v1.36.0')).toBe(true);
@@ -70,7 +70,7 @@ it("people's commands and watches are told whatever else comes", () => {
   stop();
 });
 
-it('a create is told with what defaults and admission made of it, and of a Secret no value', async () => {
+it('records the fields set by defaulting and admission, but no Secret values', async () => {
   const facts: Fact[] = [];
   let hear: () => void = () => undefined;
   const stop = server.server.link.follow((some) => {

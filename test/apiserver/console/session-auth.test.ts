@@ -22,26 +22,26 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-describe('the page', () => {
-  it('opens by its link in one browser, which keeps a cookie', async () => {
+describe('console authentication', () => {
+  it('exchanges a single-use link for a session cookie', async () => {
     const link = page.newLink();
     const viewer = await Viewer.enter(link);
     expect(await viewer.get('/')).toMatchObject({ code: 200 });
     expect(await ask(new URL(link))).toMatchObject({ code: 401 });
-    // Whoever is in may click the old link again.
+    // A viewer that has a session may open the used link again.
     const { pathname, search } = new URL(link);
     expect(await viewer.get(pathname + search)).toMatchObject({ code: 303 });
   });
 
-  it('opens by a link that is clicked in a web terminal, which is another site', async () => {
+  it('accepts a link opened from another site, such as a web terminal', async () => {
     const { headers } = await ask(new URL(page.newLink()), {
       headers: { 'sec-fetch-site': 'cross-site' },
     });
-    // A browser would not send a strict cookie to where this answer leads.
+    // A browser would not send a SameSite=Strict cookie when it follows this redirect.
     expect(headers['set-cookie']).toEqual([expect.stringContaining('SameSite=Lax')]);
   });
 
-  it('answers at port 80, which browsers leave out', () => {
+  it('accepts a Host header without a port on port 80', () => {
     const door = new Door(
       () => 'secret',
       async () => Promise.resolve(undefined),
@@ -52,7 +52,7 @@ describe('the page', () => {
     expect(door.refuses({ host: 'evil.example' }, false)).toMatchObject({ code: 421 });
   });
 
-  it('is closed to a wrong token and to no token', async () => {
+  it('rejects a wrong or missing token', async () => {
     const { url } = await Viewer.enter(page.newLink());
     expect(await ask(new URL('/?token=guess', url))).toMatchObject({ code: 401 });
     for (const path of ['/', '/events', '/keys', '/page.js', '/trace'])
@@ -60,29 +60,29 @@ describe('the page', () => {
     expect((await ask(new URL('/', url))).text).toMatch(/^not authenticated: .*\n$/);
   });
 
-  it('answers to its own name only, whatever another name points to', async () => {
+  it('rejects a foreign Host header', async () => {
     const viewer = await Viewer.enter(page.newLink());
     const host = `evil.example:${viewer.url.port}`;
     expect(await viewer.get('/keys', { host })).toMatchObject({ code: 421 });
     expect(await viewer.get('/keys', { host: viewer.url.host })).toMatchObject({ code: 200 });
   });
 
-  it('is of no use to other sites', async () => {
+  it('rejects cross-origin requests', async () => {
     const viewer = await Viewer.enter(page.newLink());
     const origin = 'https://evil.example';
     expect(await viewer.get('/keys', { origin })).toMatchObject({ code: 403 });
     expect(await viewer.get('/keys', { 'sec-fetch-site': 'cross-site' })).toMatchObject({
       code: 403,
     });
-    // Another port of this machine is another site, too.
+    // Another port on the same host is a different origin.
     expect(await viewer.get('/keys', { origin: 'http://127.0.0.1:1' })).toMatchObject({
       code: 403,
     });
-    // A link may be clicked anywhere.
+    // Cross-site navigation to the page is allowed.
     expect(await viewer.get('/', { 'sec-fetch-site': 'cross-site' })).toMatchObject({ code: 200 });
   });
 
-  it('sends nothing elsewhere and is shown in no frame', async () => {
+  it('sets a CSP that forbids other origins and framing', async () => {
     const viewer = await Viewer.enter(page.newLink());
     const { headers } = await viewer.get('/');
     expect(headers['content-security-policy']).toMatch(
@@ -90,26 +90,26 @@ describe('the page', () => {
     );
   });
 
-  it('only looks, unless it was told that it may do more', async () => {
+  it('is read-only unless control is enabled', async () => {
     const viewer = await Viewer.enter(page.newLink());
     const order = { type: 'hold', gate: 'admission', client: 'kubectl' };
     expect(await viewer.give(order)).toMatchObject({ code: 403 });
     expect(await viewer.give(null)).toMatchObject({ code: 400 });
   });
 
-  it('lets in who has a token of the API, to see what that user may read', async () => {
+  it("accepts an API token and limits the viewer to that user's permissions", async () => {
     await server.post(configmaps, configmap('seen'));
     const { url } = await Viewer.enter(page.newLink());
     const ada = await Viewer.enter(new URL('/?token=secret-of-ada', url).href);
     const { keys } = await ada.json<{ keys: { key: string }[][] }>('/keys');
     expect(keys.flat().map(({ key }) => key)).toContain('/registry/configmaps/default/seen');
     expect(await ada.get('/trace')).toMatchObject({ code: 400 });
-    // The page tells its owner where the administrator's kubeconfig is.
+    // Only the owner receives the path of the admin kubeconfig.
     expect((await ada.look()).hello).not.toHaveProperty('kubeconfig');
     expect((await (await Viewer.enter(page.newLink())).look()).hello).toHaveProperty('kubeconfig');
   });
 
-  it('stays open to all others, however often a user comes', async () => {
+  it('does not evict other sessions when one user authenticates repeatedly', async () => {
     const owner = await Viewer.enter(page.newLink());
     const ben = await Viewer.enter(new URL('/?token=secret-of-ben', owner.url).href);
     const asAda = new URL('/?token=secret-of-ada', owner.url);
@@ -117,7 +117,7 @@ describe('the page', () => {
     for (const viewer of [owner, ben]) expect(await viewer.get('/')).toMatchObject({ code: 200 });
   });
 
-  it('has room for who runs the server, however many pages users have open', async () => {
+  it('reserves a stream for the owner when users reach the stream limit', async () => {
     const owner = await Viewer.enter(page.newLink());
     const ada = await Viewer.enter(new URL('/?token=secret-of-ada', owner.url).href);
     const askedFor = Array.from({ length: 64 }, () => ada.askToLook());
@@ -127,11 +127,12 @@ describe('the page', () => {
     for (const viewer of [ada, owner]) viewer.leave();
   });
 
-  it('is closed to who came with a token that has ended, and so is what he follows', async () => {
+  it('ends the session and its stream when the token is invalidated', async () => {
     const accounts = '/api/v1/namespaces/default/serviceaccounts';
     await server.post(accounts, { metadata: { name: 'guest' } });
     const { json } = await server.post(`${accounts}/guest/token`, {});
-    const { token } = json['status'] as { token: string }; // as: a TokenRequest has one
+    // Safe because a TokenRequest status has a token.
+    const { token } = json['status'] as { token: string };
     const { url } = await Viewer.enter(page.newLink());
     const guest = await Viewer.enter(new URL(`/?token=${token}`, url).href);
     const { answer } = await guest.look();

@@ -1,4 +1,4 @@
-// Rights that change while somebody looks.
+// Tests permissions that change while a viewer is connected.
 import { expect, it } from '@jest/globals';
 import { Sight } from '../../../apiserver/console/viewer-permissions.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
@@ -7,7 +7,7 @@ const ada = { name: 'ada', uid: '', groups: [], extra: {} };
 const resourceOf = () => ({ group: '', version: 'v1', plural: 'pods', namespace: 'default' });
 
 it.each(['at once', 'later'])(
-  'a right that is taken away is not used for long: told %s',
+  'a revoked permission expires from the cache when the authorizer responds %s',
   async (when) => {
     const clock = new ManualClock();
     let allowed = true;

@@ -1,4 +1,5 @@
-// Viewer: a browser without a picture: opens the printed link, keeps its cookie, reads the stream, gives orders.
+// A console client for tests. It opens the login link, keeps the session cookie, reads the event
+// stream and sends control commands.
 import { request, type IncomingMessage } from 'node:http';
 import type { Fact, Order } from '../../../apiserver/console/events.js';
 
@@ -23,7 +24,7 @@ export class Viewer {
   static async enter(link: string): Promise<Viewer> {
     const { code, headers, text } = await ask(new URL(link));
     const [cookie = ''] = headers['set-cookie'] ?? [];
-    if (code !== 303 || cookie === '') throw new Error(`not let in: ${code} ${text}`);
+    if (code !== 303 || cookie === '') throw new Error(`login failed: ${code} ${text}`);
     return new Viewer(new URL('/', link), cookie.split(';')[0] ?? '');
   }
 
@@ -32,7 +33,7 @@ export class Viewer {
   }
 
   async json<T>(path: string): Promise<T> {
-    return JSON.parse((await this.get(path)).text) as T; // as: tests look at what they expect
+    return JSON.parse((await this.get(path)).text) as T; // Safe because tests assert on the result.
   }
 
   give(order: Order | object | null): Promise<PageAnswer> {
@@ -44,7 +45,7 @@ export class Viewer {
     });
   }
 
-  /** The stream, or a refusal. */
+  /** Requests the event stream and returns the response, which may be an error. */
   async askToLook(): Promise<IncomingMessage> {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       request(new URL('/events', this.url), { headers: { cookie: this.#cookie } }, resolve)
@@ -55,7 +56,7 @@ export class Viewer {
     return answer;
   }
 
-  /** Resolves when the stream has begun. */
+  /** Opens the event stream and resolves after the hello message. */
   async look(): Promise<Sight> {
     const answer = await this.askToLook();
     const sight = new Sight(answer);
@@ -63,7 +64,7 @@ export class Viewer {
     return sight;
   }
 
-  /** A stream that nobody reads. */
+  /** Opens the event stream and stops reading it. */
   async stare(): Promise<IncomingMessage> {
     const { answer } = await this.look();
     return answer.pause();
@@ -74,7 +75,7 @@ export class Viewer {
   }
 }
 
-/** What one stream has told so far. */
+/** Collects the events received on one stream. */
 export class Sight {
   readonly answer: IncomingMessage;
   readonly facts: Fact[] = [];
@@ -94,7 +95,7 @@ export class Sight {
     });
   }
 
-  /** Resolves once it is so, looked at after each message. */
+  /** Resolves once the condition holds. It is checked after each chunk. */
   until(isSo: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const look = (): void => {
@@ -114,22 +115,24 @@ export class Sight {
     const find = (): Extract<Fact, { type: Type }> | undefined =>
       this.facts.find(
         (fact): fact is Extract<Fact, { type: Type }> =>
-          // as: the type says which of them it is
+          // Safe because the type field was just checked.
           fact.type === type && isIt(fact as Extract<Fact, { type: Type }>),
       );
     await this.until(() => find() !== undefined);
     const found = find();
-    if (found === undefined) throw new Error('it was there a moment ago');
+    if (found === undefined) throw new Error('the matched event is missing');
     return found;
   }
 
   #hear(event: string): void {
     const [, name = '', data = ''] = /^event: (\w+)\ndata: (.*)$/.exec(event) ?? [];
     if (name === 'hello') {
-      this.hello = JSON.parse(data) as Record<string, unknown>; // as: see #hello of the server
+      // Safe because the hello message is a JSON object.
+      this.hello = JSON.parse(data) as Record<string, unknown>;
       this.hellos++;
     } else if (name === 'facts') {
-      for (const fact of JSON.parse(data) as Fact[]) this.facts.push(fact); // as: the server's own type
+      // Safe because the server sends this type.
+      for (const fact of JSON.parse(data) as Fact[]) this.facts.push(fact);
     }
   }
 }

@@ -1,4 +1,4 @@
-// What is wrong with an EncryptionConfiguration, in kube-apiserver's words.
+// Tests that EncryptionConfiguration errors match those of kube-apiserver.
 import { expect, it } from '@jest/globals';
 import { readEncryptionConfig } from '../../../apiserver/encryption/encryption-config.js';
 
@@ -72,7 +72,7 @@ it.each([
   await expect(readEncryptionConfig(source)).rejects.toThrow(message);
 });
 
-it('the first entry that fits a resource counts', async () => {
+it('uses the first entry that matches a resource', async () => {
   const keysOf = await readEncryptionConfig(
     config(`resources:
 - {resources: [widgets.example.com], providers: [{identity: {}}]}

@@ -1,4 +1,5 @@
-// JSON in and out: agreement with the engine's parser, exact integers, limits, Go's error words.
+// Tests JSON parsing and serialization: agreement with JSON.parse, exact integers, limits and
+// Go-compatible error messages.
 import { describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -11,7 +12,7 @@ import {
 } from '../../../../apiserver/apimachinery/json/json.js';
 import type { Json, JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 
-/** Forces the exact parser: asking for duplicates rules the engine's out. */
+/** Forces the exact parser, because JSON.parse cannot report duplicate keys. */
 const parseExactly = (text: string): Json => parseJson(text, { onDuplicate: () => undefined });
 
 function messageOf(text: string): string {
@@ -36,7 +37,7 @@ describe('parseJson', () => {
     );
   });
 
-  it('refuses exactly what JSON.parse refuses', () => {
+  it('rejects exactly the inputs that JSON.parse rejects', () => {
     const pieces = ['{', '}', '[', ']', ',', ':', '"', 'a', '\\', '1', '-', '.', 'e', 'true', ' '];
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), (parts) => {
@@ -65,7 +66,7 @@ describe('parseJson', () => {
     expect(stringifyJson(parseJson(text))).toBe(text);
   });
 
-  it('takes integers beyond 64 bits as doubles, and minus zero as zero', () => {
+  it('parses integers beyond 64 bits as doubles, and -0 as 0', () => {
     expect(parseJson('[99999999999999999999]')).toEqual([1e20]);
     expect(stringifyJson(parseExactly('-0'))).toBe('0');
   });
@@ -88,11 +89,11 @@ describe('parseJson', () => {
     ['1ex', "invalid character 'x' in exponent of numeric literal"],
     ['-x', "invalid character 'x' in numeric literal"],
     ["'", "invalid character '\\'' looking for beginning of value"],
-  ])('says of %s what Go says', (text, message) => {
+  ])("reports Go's error message for %s", (text, message) => {
     expect(messageOf(text)).toBe(message);
   });
 
-  it("takes the engine's parser for an object, whatever its uid", () => {
+  it('uses JSON.parse even if a UID resembles a number with an exponent', () => {
     const parse = jest.spyOn(JSON, 'parse');
     const text = '{"metadata":{"uid":"7c1e4123-5e21-4e90-8e12-0123456789e1"}}';
     expect(stringifyJson(parseJson(text))).toBe(text);
@@ -100,25 +101,25 @@ describe('parseJson', () => {
     parse.mockRestore();
   });
 
-  it('refuses numbers beyond a double', () => {
+  it('rejects numbers that overflow a double', () => {
     expect(messageOf('1'.repeat(1_000_000))).toContain('cannot unmarshal number 111');
     for (const text of ['1e400', '[1E+400]', '[1.5e0400,1]', '{"a":1e400 }'])
       expect(messageOf(text)).toContain('cannot unmarshal number 1');
   });
 
-  it('replaces half a surrogate pair, as Go does, and keeps whole pairs', () => {
+  it('replaces a lone surrogate, as Go does, and keeps surrogate pairs', () => {
     expect(parseJson('"\\ud83d\\ude00"')).toBe('😀');
     expect(parseJson('"\\ud83dx"')).toBe('\ufffdx');
     expect(parseJson('"\\ud83d\\u0041"')).toBe('\ufffdA');
   });
 
-  it('refuses nesting beyond the limit, however long the text', () => {
+  it('rejects nesting beyond the limit, regardless of input length', () => {
     expect(messageOf('['.repeat(2_000_000))).toBe('exceeded max depth');
     expect(() => parseJson('[[1]]', { depthMax: 1 })).toThrow('exceeded max depth');
     expect(parseJson('[[1]]', { depthMax: 2 })).toEqual([[1]]);
   });
 
-  it('counts levels, not brackets, and none in strings', () => {
+  it('limits nesting depth, not bracket count, and ignores brackets in strings', () => {
     const many = `{"a\\"[":[${Array.from({ length: 5_000 }, () => '{"[":"]]\\\\"}').join(',')}]}`;
     const deep = (levels: number): string => `[${many},${'['.repeat(levels)}${']'.repeat(levels)}]`;
     expect(stringifyJson(parseJson(many, { depthMax: 3 }))).toBe(many);
@@ -134,7 +135,7 @@ describe('parseJson', () => {
     expect(value).toEqual({ a: 2, spec: { c: [{}, { n: 2 }] } });
   });
 
-  it.each([parseExactly, parseJson])('keeps __proto__ as a key of its own', (parse) => {
+  it.each([parseExactly, parseJson])('keeps __proto__ as an own property', (parse) => {
     const value = parse('{"__proto__":{"polluted":1}}') as JsonObject;
     expect(Object.keys(value)).toEqual(['__proto__']);
     expect(Object.getPrototypeOf(value)).toBe(Object.prototype);
@@ -158,7 +159,7 @@ describe('cloneJson, equalJson, stringifyJson', () => {
     expect(original.a[0]!.b).toBe(1);
   });
 
-  it('treats an undefined member as absent and ignores the order of keys', () => {
+  it('treats an undefined property as absent and ignores key order', () => {
     expect(equalJson({ a: 1, b: undefined, c: 2 }, { c: 2, a: 1 })).toBe(true);
     expect(equalJson({ a: null }, {})).toBe(false);
     expect(equalJson([1, 2], [2, 1])).toBe(false);

@@ -7,13 +7,13 @@ const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 const cut = (json: Buffer, [start, end]: readonly [number, number]): unknown =>
   JSON.parse(json.subarray(start, end).toString());
 
-describe('metadata in finished bytes', () => {
-  it('is found with its managed fields, whatever stands around and in it', () => {
+describe('metadata offsets in serialized JSON', () => {
+  it('locates metadata and managedFields among arbitrary other fields', () => {
     const members = fc.dictionary(fc.string(), fc.jsonValue());
     fc.assert(
       fc.property(members, members, members, fc.boolean(), (before, inside, after, isManaged) => {
         const metadata = { ...inside, ...(isManaged ? { managedFields: [inside, '"]}'] } : {}) };
-        // JSON.stringify drops __proto__ of a spread like any other reader of ours would not: left out.
+        // Remove generated `metadata` keys so that they cannot replace the one under test.
         for (const part of [before, inside, after]) delete part['metadata'];
         const object = { ...before, metadata, ...after };
         const json = jsonOf(object);
@@ -29,7 +29,7 @@ describe('metadata in finished bytes', () => {
     );
   });
 
-  it('may be empty', () => {
+  it('handles empty metadata', () => {
     const json = jsonOf({ kind: 'Pod', metadata: {}, spec: { metadata: { managedFields: [] } } });
     expect(metadataSpans(json).managedFields).toBeUndefined();
     expect(JSON.parse(Buffer.from(partialMetadata(json, 'v1')).toString())).toEqual({
@@ -39,7 +39,7 @@ describe('metadata in finished bytes', () => {
     });
   });
 
-  it('must be there', () => {
+  it('throws if metadata is missing', () => {
     expect(() => metadataSpans(jsonOf({ kind: 'Pod' }))).toThrow('object without metadata');
     expect(() => metadataSpans(Buffer.from('{"kind":"Po'))).toThrow('object without metadata');
   });

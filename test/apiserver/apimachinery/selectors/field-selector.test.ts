@@ -1,4 +1,4 @@
-// Field selectors: what they match, and how bad text is refused.
+// Tests field selector parsing and matching.
 import { describe, expect, it } from '@jest/globals';
 import { parseFieldSelector } from '../../../../apiserver/apimachinery/selectors/field-selector.js';
 
@@ -14,7 +14,7 @@ describe('parseFieldSelector', () => {
     ]);
   });
 
-  it('takes names and blanks as they stand', () => {
+  it('preserves whitespace and does not unescape field names', () => {
     expect(parseFieldSelector(' a = b ,c\\,d!=')).toMatchObject({
       requirements: [
         { path: ' a ', operator: '=', value: ' b ' },
@@ -30,7 +30,7 @@ describe('parseFieldSelector', () => {
     expect(parseFieldSelector('spec.nodeName!=').matches({ 'spec.nodeName': 'n' })).toBe(true);
   });
 
-  it.each(['', ',', ',,', '=', '!=,'])('selects everything by "%s"', (text) => {
+  it.each(['', ',', ',,', '=', '!=,'])('matches everything for "%s"', (text) => {
     const selector = parseFieldSelector(text);
     expect([selector.empty, selector.matches({ a: 'b' })]).toEqual([true, true]);
   });
@@ -45,7 +45,7 @@ describe('parseFieldSelector', () => {
     ['a\\=b=c', 'invalid field selector: unescaped character in value: 61'],
     ['b=\\x,a=\\y', 'invalid field selector: invalid escape sequence: \\y'],
     ['a='.repeat(40_000), 'invalid selector: longer than 65536 characters'],
-  ])('refuses %.20s', (text, message) => {
+  ])('rejects %.20s', (text, message) => {
     expect(() => parseFieldSelector(text)).toThrow(expect.objectContaining({ code: 400, message }));
   });
 });

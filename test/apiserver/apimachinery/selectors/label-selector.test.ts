@@ -1,4 +1,4 @@
-// Label selectors: what they match, and how bad text is refused.
+// Tests label selector parsing and matching.
 import { describe, expect, it } from '@jest/globals';
 import { parseFieldSelector } from '../../../../apiserver/apimachinery/selectors/field-selector.js';
 import {
@@ -57,11 +57,11 @@ describe('parseLabelSelector', () => {
     ['a in (b c)', "unable to parse requirement: found 'c', expected: ',' or ')'"],
     ['a in (b,,)', "unable to parse requirement: found ')', expected: ',', or identifier"],
     ['a in', "unable to parse requirement: found '' expected: '('"],
-  ])('refuses %s with a 400', (text, message) => {
+  ])('rejects %s with 400', (text, message) => {
     expect(() => parseLabelSelector(text)).toThrow(expect.objectContaining({ code: 400, message }));
   });
 
-  it('names the key and value that are no label', () => {
+  it('names the invalid label key or value in the error', () => {
     expect(() => parseLabelSelector('a/b/c=d')).toThrow(
       'unable to parse requirement: key: Invalid value: "a/b/c": a valid label key must',
     );
@@ -84,14 +84,14 @@ describe('parseLabelSelector', () => {
     expect(parseLabelSelector(text).text).toBe(`a in (${values})`);
   });
 
-  it('is read in one pass, however long', () => {
+  it('parses long selectors in linear time and limits their length', () => {
     const terms = Array.from({ length: 9_000 }, (_, n) => `a${n}`);
     expect(parseLabelSelector(terms.join()).matches({})).toBe(false);
     expect(parseLabelSelector(`a in (${terms.join()})`).matches({ a: 'a8999' })).toBe(true);
     expect(() => parseLabelSelector('a,'.repeat(40_000))).toThrow('longer than 65536 characters');
   });
 
-  it('prints itself as status.selector does', () => {
+  it('formats the selector as in status.selector', () => {
     expect(parseLabelSelector('tier in (b,a),app=web,!x').text).toBe('app=web,tier in (a,b),!x');
   });
 
@@ -104,7 +104,7 @@ describe('a selector of thousands of terms', () => {
   const terms = (count: number, term: (n: number) => string): string =>
     Array.from({ length: count }, (_, n) => term(n)).join(',');
 
-  it('is matched in the time that the labels take', () => {
+  it('matches in time proportional to the number of labels', () => {
     const absent = parseLabelSelector(terms(5_000, (n) => `!x${n}`));
     const other = parseLabelSelector(terms(5_000, (n) => `tier!=x${n}`));
     const fields = parseFieldSelector(terms(3_000, (n) => `metadata.name!=x${n}`));
@@ -117,7 +117,7 @@ describe('a selector of thousands of terms', () => {
     expect(fields.matches({ 'metadata.name': 'x2999' })).toBe(false);
   });
 
-  it('means what each of them means', () => {
+  it('gives the same results as the equivalent short selector', () => {
     const rest = terms(20, (n) => `!x${n}`);
     const matches = (text: string, labels: Record<string, string>): boolean[] =>
       [text, `${text},${rest}`].map((selector) => parseLabelSelector(selector).matches(labels));
@@ -139,7 +139,7 @@ describe('labelSelectorFrom', () => {
     expect(labelSelectorFrom({}).empty).toBe(true);
   });
 
-  it('joins labels and expressions', () => {
+  it('combines matchLabels and matchExpressions', () => {
     const selector = labelSelectorFrom({
       matchLabels: { app: 'web' },
       matchExpressions: [

@@ -1,4 +1,4 @@
-// Names, keys and addresses: apimachinery's checks and its words.
+// Tests that name, key and IP validation matches apimachinery, including its messages.
 import { describe, expect, it } from '@jest/globals';
 import {
   cidrContains,
@@ -25,19 +25,19 @@ import {
 } from '../../../../apiserver/apimachinery/validation/names.js';
 
 describe('names', () => {
-  it('words a bad subdomain exactly as kubectl users know it', () => {
+  it('reports the upstream message for an invalid subdomain', () => {
     expect(isDns1123Subdomain('POD-B')).toEqual([
       "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')",
     ]);
   });
 
-  it('words a bad label with both examples', () => {
+  it('includes both examples in the message for an invalid label', () => {
     expect(isDns1123Label('A')[0]).toContain("(e.g. 'my-name',  or '123-abc', regex used");
     expect(isDns1123Label('a'.repeat(64))).toEqual(['must be no more than 63 characters']);
     expect(isDns1035Label('1a')).toHaveLength(1);
   });
 
-  it('says of a subdomain that a label has no dots', () => {
+  it('reports that a label must not contain dots if it is a valid subdomain', () => {
     expect(isDns1123Label('my.team')).toEqual(['must not contain dots']);
     expect(isDns1123Label(`a.${'a'.repeat(62)}`)).toEqual([
       'must be no more than 63 characters',
@@ -56,7 +56,7 @@ describe('names', () => {
     ['-a', false],
     ['EXAMPLE.com/a', false],
     [`a/${'b'.repeat(64)}`, false],
-  ])('tells whether %p is a qualified name', (text, isFine) => {
+  ])('checks whether %p is a qualified name', (text, isFine) => {
     expect(isQualifiedName(text).length === 0).toBe(isFine);
   });
 
@@ -100,19 +100,19 @@ describe('addresses', () => {
   });
 
   it.each(['', '1.2.3', '1.2.3.256', '1::2::3', '1:2:3', 'g::', '1:2:3:4:5:6:7:8:9', ':::'])(
-    'refuses %p',
+    'rejects %p',
     (text) => {
       expect(parseIp(text)).toBeUndefined();
       expect(isIp(text)).toEqual(['must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)']);
     },
   );
 
-  it('refuses what not everybody reads alike', () => {
+  it('rejects ambiguous notations', () => {
     expect(isIp('01.2.3.4')).toEqual(['must not have leading 0s']);
     expect(isIp('::ffff:1.2.3.4')).toEqual(['must not be an IPv4-mapped IPv6 address']);
   });
 
-  it('knows what a CIDR holds', () => {
+  it('checks CIDR membership, range and syntax', () => {
     const cidr = parseCidr('10.96.0.0/12')!;
     expect(cidrContains(cidr, parseIp('10.111.255.255')!)).toBe(true);
     expect(cidrContains(cidr, parseIp('10.112.0.0')!)).toBe(false);

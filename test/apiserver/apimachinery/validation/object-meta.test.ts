@@ -1,4 +1,4 @@
-// Metadata: what it may hold and what an update may not change.
+// Tests ObjectMeta validation on create and update.
 import { describe, expect, it } from '@jest/globals';
 import type { ObjectMeta } from '../../../../apiserver/apimachinery/kube-object.js';
 import {
@@ -22,7 +22,7 @@ describe('validateObjectMeta', () => {
     expect(problems(good)).toEqual([]);
   });
 
-  it('asks for a name and, where due, a namespace', () => {
+  it('requires a name, and a namespace only for namespaced resources', () => {
     expect(problems({})).toEqual([
       'metadata.name: Required value: name or generateName is required',
       'metadata.namespace: Required value',
@@ -64,7 +64,7 @@ describe('validateObjectMeta', () => {
     ]);
   });
 
-  it('allows one controlling owner and asks every owner for its parts', () => {
+  it('allows one controller reference and checks the required fields of each owner', () => {
     const owner = { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: 'u', controller: true };
     expect(problems({ ...good, ownerReferences: [owner] })).toEqual([]);
     expect(problems({ ...good, ownerReferences: [owner, { ...owner, name: 'b' }] })[0]).toContain(
@@ -78,7 +78,8 @@ describe('validateObjectMeta', () => {
     expect(problems({ ...good, ownerReferences: [unidentified] })).toEqual([
       'metadata.ownerReferences.uid: Invalid value: "": must not be empty',
     ]);
-    expect(problems({ ...good, ownerReferences: [{} as typeof owner] })).toHaveLength(4); // as: what clients send
+    // Safe because clients can send this.
+    expect(problems({ ...good, ownerReferences: [{} as typeof owner] })).toHaveLength(4);
     expect(problems({ ...good, ownerReferences: [{ ...owner, uid: '' }] })).toEqual([
       'metadata.ownerReferences.uid: Invalid value: "": must not be empty',
     ]);
@@ -98,7 +99,7 @@ describe('validateObjectMeta', () => {
 });
 
 describe('validateObjectMetaUpdate', () => {
-  it('refuses other identities', () => {
+  it('rejects a change of name or UID', () => {
     const old = { ...good, uid: 'u', creationTimestamp: '2026-01-01T00:00:00Z' };
     expect(validateObjectMetaUpdate(old, old)).toEqual([]);
     expect(
@@ -111,7 +112,7 @@ describe('validateObjectMetaUpdate', () => {
     ]);
   });
 
-  it('refuses new finalizers on an object that is going', () => {
+  it('rejects new finalizers on an object that is being deleted', () => {
     const old = { ...good, deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['a/b'] };
     expect(validateObjectMetaUpdate({ ...old, finalizers: [] }, old)).toEqual([]);
     expect(validateObjectMetaUpdate({ ...old, finalizers: ['a/b', 'a/c'] }, old)[0]?.message).toBe(

@@ -1,4 +1,5 @@
-// The real `frontdesk learn` with its three members, the terminal that its printed lines make, and what its page is told.
+// Runs the real `frontdesk learn` with three members, runs commands in a shell set up as it
+// instructs, and subscribes to its console events.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,13 +12,13 @@ import { program } from '../../../support/program.js';
 export class Learn {
   readonly #process: ChildProcess;
   readonly #home: string;
-  /** As printed, to be pasted. */
+  /** The export and alias lines that the command prints. */
   readonly #lines: string;
   readonly #events: AbortController;
   readonly #kubectl: string;
   #terminals: ChildProcess[] = [];
   #hear: (fact: Fact) => void = () => undefined;
-  /** When the newest fact happened. */
+  /** The timestamp of the latest event. */
   latest = 0;
 
   private constructor(
@@ -37,8 +38,9 @@ export class Learn {
     const running = spawn(process.execPath, [program, 'learn'], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
-    // All of it is written at once, when everything runs.
-    const [said] = (await once(running.stdout, 'data')) as [Buffer]; // as: a pipe without encoding
+    // The command prints everything in one write once the cluster is ready.
+    // Safe because a pipe without an encoding emits Buffers.
+    const [said] = (await once(running.stdout, 'data')) as [Buffer];
     const text = said.toString();
     const [link = ''] = /http:\S+token=\S+/.exec(text) ?? [];
     const lines = text.split('\n').filter((line) => /^ {2}(?:export|alias) /.test(line));
@@ -49,12 +51,15 @@ export class Learn {
     return learn;
   }
 
-  /** One listener at a time. */
+  /** Sets the event listener, replacing the previous one. */
   onFact(hear: (fact: Fact) => void): void {
     this.#hear = hear;
   }
 
-  /** In a terminal, as printed. Resolves with all that it says, when the command has ended; what it left running goes on. */
+  /**
+   * Runs a command in a shell and resolves with its output when it exits. Background processes keep
+   * running.
+   */
   async run(command: string): Promise<string> {
     const script = `shopt -s expand_aliases\n${this.#lines}\n${command}\n`;
     const path = `${dirname(this.#kubectl)}${delimiter}${process.env['PATH'] ?? ''}`;
@@ -91,12 +96,13 @@ export class Learn {
     let rest = '';
     const decoder = new TextDecoder();
     for await (const bytes of body ?? []) {
-      const events = (rest + decoder.decode(bytes as Uint8Array, { stream: true })).split('\n\n'); // as: bytes of a body
+      // Safe because a response body yields bytes.
+      const events = (rest + decoder.decode(bytes as Uint8Array, { stream: true })).split('\n\n');
       rest = events.pop() ?? '';
       for (const event of events) {
         const [name, data = ''] = event.split('\ndata: ');
         if (name !== 'event: facts') continue;
-        // as: what the page is told
+        // Safe because the server sends this type.
         for (const fact of JSON.parse(data) as Fact[]) {
           this.latest = Math.max(this.latest, fact.at);
           this.#hear(fact);
@@ -106,11 +112,11 @@ export class Learn {
   }
 }
 
-/** What it has started in the background is in its group. */
+/** Terminates a shell's process group, which includes its background processes. */
 function endGroup(pid: number): void {
   try {
     process.kill(-pid, 'SIGTERM');
   } catch {
-    // All of them have ended.
+    // All processes of the group have already exited.
   }
 }

@@ -1,4 +1,4 @@
-// When a step of a lesson is done, told with facts alone.
+// Tests how console events complete the steps of a lesson.
 import { describe, expect, it } from '@jest/globals';
 import type { Lesson, Wanted } from '../../../../apiserver/console/lessons/lesson.js';
 import { Progress } from '../../../../apiserver/console/lessons/progress.js';
@@ -12,7 +12,7 @@ const lessonOf = (...wanted: readonly Wanted[]): Lesson => ({
   steps: wanted.map((until) => ({ before: '', command: '', after: '', until })),
 });
 
-/** Steps that are done after these facts. */
+/** Returns the number of steps that the events complete. */
 function doneAfter(lesson: Lesson, facts: readonly Fact[], since = 0): number {
   const [witness, progress] = [new Witness(), Progress.begin(lesson, since)];
   for (const fact of facts) for (const deed of witness.hear(fact)) progress.hear(deed);
@@ -25,16 +25,16 @@ const put = (at: number, key: string, version = 1): Fact => ({
   changes: [{ key, type: 'put', bytes: 10, version, summary: '' }],
 });
 
-describe('a step', () => {
+describe('a lesson step', () => {
   const lesson = lessonOf({ type: 'put', plural: 'pods', version: 1 });
 
-  it('is done by the change it asks for, whatever the name of the object is', () => {
+  it('is completed by the expected change, regardless of the object name', () => {
     expect(doneAfter(lesson, [put(1, '/registry/pods/default/any')])).toBe(1);
     expect(doneAfter(lesson, [put(1, '/registry/secrets/default/any')])).toBe(0);
     expect(doneAfter(lesson, [put(1, '/registry/pods/default/any', 2)])).toBe(0);
   });
 
-  it('is not done by what happened before it, also when that is told again', () => {
+  it('is not completed by earlier or replayed events', () => {
     expect(doneAfter(lesson, [put(5, '/registry/pods/default/any')], 5)).toBe(0);
     const twice = lessonOf(...lesson.steps.map(({ until }) => until), { type: 'put' });
     const told = put(1, '/registry/pods/default/any');
@@ -42,7 +42,7 @@ describe('a step', () => {
     expect(doneAfter(twice, [told, put(2, '/registry/pods/default/any', 2)])).toBe(2);
   });
 
-  it('that is skipped is not done, and what happened before does not count for the next', () => {
+  it('can be skipped, and earlier events do not count toward the next step', () => {
     const progress = Progress.begin(lessonOf({ type: 'copied' }, { type: 'restored' }), 0);
     progress.skip(5);
     expect(progress.hear({ type: 'restored', at: 5 })).toBe(false);
@@ -51,7 +51,7 @@ describe('a step', () => {
     expect(progress.isOver).toBe(true);
   });
 
-  it('can ask for something several times', () => {
+  it('can require an action several times', () => {
     const three = lessonOf({ type: 'put', times: 3 });
     const writes = [1, 2, 3].map((at) => put(at, `/registry/pods/default/${at}`));
     expect(doneAfter(three, writes.slice(1))).toBe(0);
@@ -59,7 +59,7 @@ describe('a step', () => {
   });
 });
 
-it('a watch that is refused in its stream has two answers', () => {
+it('counts two responses for a watch that fails in its stream', () => {
   const watch = { method: 'GET', path: '/api/v1/pods?watch=1', agent: 'curl/8', verb: 'watch' };
   const about = { plural: 'pods', namespace: '', name: '' };
   const facts: readonly Fact[] = [
@@ -71,7 +71,7 @@ it('a watch that is refused in its stream has two answers', () => {
   expect(doneAfter(lesson, facts)).toBe(2);
 });
 
-it('a member is known by what it was when it ended', () => {
+it('matches a stopped member by the role that it last had', () => {
   const pulse = { leader: member, term: 2, saved: 1, committed: 1, applied: 1, revision: 1 };
   const facts: readonly Fact[] = [
     { type: 'pulse', at: 1, member, role: 'leads', heardMs: 0, patienceMs: 0, ...pulse },

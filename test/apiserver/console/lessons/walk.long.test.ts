@@ -1,4 +1,5 @@
-// Every lesson is walked as its page says, with the real kubectl against the real members: each command ends its own step, and no other.
+// Runs every lesson with the real kubectl against a real cluster. Each command must complete its
+// own step and no other.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Lesson } from '../../../../apiserver/console/lessons/lesson.js';
 import { lessons } from '../../../../apiserver/console/lessons/lessons.js';

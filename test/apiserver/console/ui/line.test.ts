@@ -1,4 +1,4 @@
-// Where the followed request is on the line, from its beginning to its answer.
+// Tests the position of the selected request in the request flow view, from arrival to response.
 import { describe, expect, test } from '@jest/globals';
 import { Director } from '../../../../apiserver/console/ui/playback/scheduler.js';
 import { layoutFor } from '../../../../apiserver/console/ui/view-model/timeline-layout.js';
@@ -21,8 +21,8 @@ function at(shown: number) {
   return picture.thread && onLine(line, picture, picture.thread);
 }
 
-describe('the line', () => {
-  test('leads from the client through the logs to the revision, and back', () => {
+describe('request flow layout', () => {
+  test('moves a request from the client through the logs to the revision, and back', () => {
     const [from, until] = [first?.from ?? 0, first?.until ?? 0];
     const places = Array.from({ length: 60 }, (_, n) => at(from + ((until - from) * n) / 60));
     const xs = places.map((place) => Math.round(place?.x ?? 0));
@@ -33,12 +33,12 @@ describe('the line', () => {
     expect(xs.at(-1)).toBe(Math.round(line.stops.client));
   });
 
-  test('carries a capsule until it is an entry', () => {
+  test('draws a request as a capsule until it becomes a log entry', () => {
     expect(at((first?.from ?? 0) + 1)?.isCapsule).toBe(1);
     expect(at((first?.until ?? 0) - 1)?.isCapsule).toBe(0);
   });
 
-  test('has room for one, three and five members on every screen', () => {
+  test('fits up to five members on every screen size', () => {
     for (const members of [0, 1, 3, 5])
       for (const [width, height] of [
         [1280, 720],

@@ -1,5 +1,6 @@
-// A story with three members, told as facts: ada makes a Deployment, a controller reports back, ben's copy is old, the leader dies
-// and returns. For tests of the page, and for looking at it without a server.
+// A scripted sequence of console events from three members: ada creates a Deployment, a controller
+// updates its status, ben's update conflicts, and the leader fails and rejoins. Used to test the
+// UI, and to view it without a server.
 import type { Fact, FieldChange, KeyChange } from '../../../../apiserver/console/events.js';
 
 export const beginning = 1_790_000_000_000;
@@ -76,7 +77,7 @@ export class Script {
     this.say(1, { type: 'request', member: names[0], id, ...about });
   }
 
-  /** A write of the server itself: no request, only an entry. */
+  /** Emits an internal write, which has a log entry but no request. */
   own(...changes: readonly Omit<KeyChange, 'version' | 'type' | 'bytes'>[]): void {
     this.entry([], () => {
       this.#changes(changes);
@@ -205,7 +206,7 @@ export class Script {
     this.say(0, { type: 'state', member: this.#leader, state: 'gone' });
   }
 
-  /** No heartbeat until the first member has lost its patience. */
+  /** Emits status events without heartbeats from the leader for the given time. */
   silence(ms: number): void {
     for (let heard = 300; heard < ms; heard += 100) {
       this.wait(100);
@@ -289,7 +290,10 @@ const simple = (plural: string, name: string, summary: string): Write => ({
   query: '?fieldManager=kubectl-create',
 });
 
-/** The first start, some objects, a Deployment, a conflict, the death of the leader, its return. */
+/**
+ * Builds the full scenario: bootstrap, a few objects, a Deployment, a conflict, and a leader
+ * failure and recovery.
+ */
 export function wholeStory(): Script {
   const script = new Script();
   script.pulses();

@@ -1,4 +1,4 @@
-// What is shown when, and with which words: the whole scripted story, laid out by the director.
+// Tests the timing and captions that the scheduler produces for the scripted scenario.
 import { describe, expect, test } from '@jest/globals';
 import { Director, lookAheadMs } from '../../../../../apiserver/console/ui/playback/scheduler.js';
 import { Memory } from '../../../../../apiserver/console/ui/state/event-store.js';
@@ -18,7 +18,7 @@ function direct(script: Script = wholeStory()): Director {
 const director = direct();
 const { memory, programme } = director;
 const at = (shown: number): Picture => pictureAt(director, shown, view);
-/** The end of the sentence that begins so. */
+/** Returns the playback time at the end of the first caption with this prefix. */
 function endOf(say: string): number {
   const { beats, end } = programme;
   const index = beats.findIndex(({ from }) => wordsFor(memory, at(from)).say.startsWith(say));
@@ -27,7 +27,7 @@ function endOf(say: string): number {
 }
 const sayings = programme.beats.map(({ from }) => wordsFor(memory, at(from)).say);
 
-test('what is too new for the moment that is shown waits, and is said to', () => {
+test('defers events within the look-ahead window and reports that it is waiting', () => {
   const { facts } = wholeStory();
   const last = facts.at(-1)?.at ?? 0;
   const live = new Director(new Memory());
@@ -38,8 +38,8 @@ test('what is too new for the moment that is shown waits, and is said to', () =>
   expect(live.isWaiting).toBe(false);
 });
 
-describe('the sentences', () => {
-  test('tell the story in its order', () => {
+describe('captions', () => {
+  test('appear in the order of the scenario', () => {
     const told = [
       'Ada asks for 3 × nginx:1.29.',
       'What was left out is filled in.',
@@ -66,13 +66,13 @@ describe('the sentences', () => {
     }
   });
 
-  test('rest until they can be read', () => {
+  test('are displayed long enough to read', () => {
     const { beats } = programme;
     const short = beats.filter(({ from }, n) => (beats[n + 1]?.from ?? Infinity) - from < 1.2);
     expect(short).toEqual([]);
   });
 
-  test('a write of some milliseconds takes about ten seconds, the first one longer', () => {
+  test('stretch a write to about ten seconds, and the first write to more', () => {
     const lasts = programme.threads.map(({ from, until }) => until - from);
     expect(lasts[0]).toBeLessThan(25);
     expect(lasts[1]).toBeGreaterThan(8);
@@ -80,7 +80,7 @@ describe('the sentences', () => {
   });
 });
 
-describe('what somebody asks for', () => {
+describe("a user's request", () => {
   const scale: Write = {
     ...{ who: 'ada', agent: web.agent, method: 'PATCH', verb: 'patch', plural: 'deployments' },
     ...{ name: 'web', subresource: '/scale', summary: '5 × nginx:1.29' },
@@ -88,7 +88,7 @@ describe('what somebody asks for', () => {
   const sayingsOf = (of: Director): string[] =>
     of.programme.beats.map(({ from }) => wordsFor(of.memory, pictureAt(of, from, view)).say);
 
-  test('is followed when it writes, also while the same command is still seen to read', () => {
+  test('is narrated if it writes while a read by the same command is still playing', () => {
     const script = new Script();
     script.pulses();
     script.wait(60_000).read(web);
@@ -104,7 +104,7 @@ describe('what somebody asks for', () => {
     expect(told.at(-1)).toMatch(/^Ada has the answer after/);
   });
 
-  test('has an end, also when there is no time to tell all of it', () => {
+  test('gets a final caption even if there is no time for all steps', () => {
     const script = new Script();
     script.pulses();
     script.wait(60_000).write(web);
@@ -119,7 +119,7 @@ describe('what somebody asks for', () => {
   test.each([
     ['transaction', 'So the request ends here. It has written nothing.'],
     ['disk', 'The write was on its way into the log already, and goes on without it.'],
-  ] as const)('ends when its client leaves while it is held: %s', (gate, more) => {
+  ] as const)('ends when its client disconnects while it is paused: %s', (gate, more) => {
     const script = new Script();
     script.pulses();
     const id = script.wait(60_000).begin(web);
@@ -136,7 +136,7 @@ describe('what somebody asks for', () => {
   test.each([
     [404, 'There is no Deployment web.'],
     [410, 'That is too long ago.'],
-  ])('is refused in words, also when it only reads: %d', (code, say) => {
+  ])('gets an error caption even if it is a read: %d', (code, say) => {
     const script = new Script();
     script.pulses();
     script.wait(60_000).read(web, code);
@@ -146,7 +146,7 @@ describe('what somebody asks for', () => {
   test.each([
     [web, 'kubectl apply -f …', 'file'],
     [{ ...web, query: '?fieldManager=kubectl-create' }, 'kubectl create deployment', 'command'],
-  ])('comes from a file or from a command: %#', (write, command, from) => {
+  ])('is attributed to a file or to a command: %#', (write, command, from) => {
     const script = new Script();
     script.pulses();
     script.wait(60_000).write(write);
@@ -158,21 +158,21 @@ describe('what somebody asks for', () => {
   });
 });
 
-describe('the picture', () => {
-  test('shows two of three disks while the third still writes', () => {
+describe('a frame', () => {
+  test('shows an entry as committed on two members while the third is still writing', () => {
     const { columns, thread } = at(endOf('Two of three disks'));
     expect(columns.at(-1)?.squares).toEqual(['committed', 'committed', 'sent']);
     expect(thread?.to).toBe('log');
   });
 
-  test('is the same whenever it is asked for', () => {
+  test('is deterministic for a given playback time', () => {
     const shown = endOf('But the key has moved on');
     const first = JSON.stringify(at(shown));
     at(3);
     expect(JSON.stringify(at(shown))).toBe(first);
   });
 
-  test('a refused write makes no column', () => {
+  test('has no new column for a rejected write', () => {
     const before = endOf('Ben changes');
     const after = at(before + 4);
     expect(after.thread?.isRefused).toBe(true);

@@ -1,4 +1,5 @@
-// What facts become: shared entries, early tellings, folders, streams, holds.
+// Tests the state that the UI derives from events: log entries, revisions, key prefixes, throughput
+// and paused writes.
 import { describe, expect, test } from '@jest/globals';
 import { Director } from '../../../../../apiserver/console/ui/playback/scheduler.js';
 import { Memory } from '../../../../../apiserver/console/ui/state/event-store.js';
@@ -27,7 +28,7 @@ function remember(...facts: readonly Fact[]): Memory {
 }
 
 describe('entries and revisions', () => {
-  test('writes that came together share a column, and each has its revision', () => {
+  test('batched writes share a column but have their own revisions', () => {
     const memory = remember(
       entry(1, 1),
       { type: 'applied', at: 2, member, index: 1, revision: 7 },
@@ -42,7 +43,7 @@ describe('entries and revisions', () => {
     expect(column && changesIn(memory, column).changes).toHaveLength(2);
   });
 
-  test('what a restored store leaves out belongs to no entry', () => {
+  test('revisions skipped by a restore belong to no entry', () => {
     const memory = remember(
       entry(1, 1),
       { type: 'applied', at: 2, member, index: 1, revision: 30 },
@@ -64,7 +65,7 @@ describe('entries and revisions', () => {
     expect(memory.column(1)?.revision).toBeUndefined();
   });
 
-  test('what a member that is behind catches up with is no news', () => {
+  test('ignores old entries that a lagging member applies', () => {
     const memory = remember(
       entry(18, 1),
       { type: 'applied', at: 2, member, index: 18, revision: 15 },
@@ -77,25 +78,25 @@ describe('entries and revisions', () => {
     expect(memory.column(1)).toMatchObject({ index: 19, firstRevision: 16, revision: 16 });
   });
 
-  test('who was told may be known before what has changed', () => {
+  test('accepts a watch notification that arrives before its change', () => {
     const told: Fact = { type: 'told', at: 1, member, revision: 7, ids: ['w'], more: 0 };
     const memory = remember(told, changed(7, '/registry/pods/a'));
     expect(memory.revisions.get(7)).toMatchObject({ changes: [{ version: 1 }], told: { at: 1 } });
   });
 });
 
-describe('the registry', () => {
+describe('the key list', () => {
   const keys = Array.from({ length: 60 }, (_, n) => changed(n + 2, `/registry/pods/a/p-${n}`));
   const memory = remember(...keys, changed(70, '/registry/nodes/one'));
 
-  test('is folded into folders with their counts and sizes', () => {
+  test('groups keys by prefix with counts and sizes', () => {
     expect(registryList(memory, 70, '')).toEqual([
       { key: '/registry/nodes/', count: 1, bytes: 100 },
       { key: '/registry/pods/', count: 60, bytes: 6000 },
     ]);
   });
 
-  test('is what it was at a revision', () => {
+  test('shows the keys at a given revision', () => {
     expect(registryList(memory, 3, 'pods/').map(({ key }) => key)).toEqual([
       '/registry/pods/a/p-0',
       '/registry/pods/a/p-1',
@@ -103,12 +104,12 @@ describe('the registry', () => {
   });
 });
 
-describe('many requests', () => {
+describe('request rates', () => {
   const rate = (at: number, from: string): Fact => ({
     ...{ type: 'rate', at, member: from, requests: 200, writes: 50, followed: 50, overMs: 1000 },
   });
 
-  test('are a stream of all members together, while they come', () => {
+  test('are summed over all members and expire', () => {
     const memory = remember(entry(1, 1), rate(1000, member), rate(1100, 'member-2'));
     expect(streamAt(memory, 900)).toBeUndefined();
     expect(streamAt(memory, 1200)).toMatchObject({ perSecond: 400, writesPerSecond: 100 });
@@ -116,14 +117,14 @@ describe('many requests', () => {
   });
 });
 
-describe('a write that is held', () => {
+describe('a paused write', () => {
   const id = 'r';
   const about = { method: 'POST', path: '/api', agent: 'kubectl', verb: 'create' };
   const request: Fact = {
     ...{ type: 'request', at: 1, member, id, ...about, plural: 'pods', namespace: '', name: '' },
   };
 
-  test('waits until it is let go', () => {
+  test('stays at its breakpoint until released', () => {
     const memory = remember(
       request,
       { type: 'held', at: 2, member, id, gate: 'transaction' },
@@ -137,7 +138,7 @@ describe('a write that is held', () => {
     ]);
   });
 
-  test('is followed, whatever was followed until then', () => {
+  test('takes over playback from the current request', () => {
     const director = new Director(new Memory());
     const other = { ...request, id: 'other' };
     const held: Fact = { type: 'held', at: 60, member, id, gate: 'transaction' };
@@ -147,7 +148,7 @@ describe('a write that is held', () => {
     expect(director.programme.beats.at(-1)).toMatchObject({ scene: 'held', request: id });
   });
 
-  test('for the followers it waits until a majority counts', () => {
+  test('stays at the followers breakpoint until its entry is committed', () => {
     const memory = remember(
       request,
       { type: 'held', at: 2, member, id, gate: 'followers' },
@@ -160,7 +161,7 @@ describe('a write that is held', () => {
   });
 });
 
-test('what is longer than the object is one line of it', () => {
+test('collapses managedFields and the last-applied annotation to one line each', () => {
   const yaml = [
     'metadata:',
     '  annotations:',
