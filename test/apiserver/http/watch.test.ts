@@ -1,4 +1,4 @@
-// Watches, over HTTPS.
+// Tests watches over HTTPS.
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -30,14 +30,15 @@ describe('a watch', () => {
       if (!chunk.includes('\n')) continue;
       const lines = Buffer.concat(begun).toString().split('\n');
       begun = [Buffer.from(lines.pop() ?? '')];
-      for (const line of lines) yield JSON.parse(line) as Record<string, unknown>; // as: one frame a line
+      // Safe because each line is one watch event.
+      for (const line of lines) yield JSON.parse(line) as Record<string, unknown>;
     }
   }
 
   const next = async (events: AsyncIterator<Record<string, unknown>>) =>
     (await events.next()).value as unknown;
 
-  it('answers before anything happens, then says what does', async () => {
+  it('sends headers immediately and then streams events', async () => {
     const { json } = await server.ask(configmaps);
     const version = (json['metadata'] as { resourceVersion: string }).resourceVersion;
     const events = await open(`${configmaps}?watch=1&resourceVersion=${version}`);
@@ -51,7 +52,7 @@ describe('a watch', () => {
     await events.return?.();
   });
 
-  it('comes as tables, of which the first has the columns', async () => {
+  it('can stream Tables, with columns only in the first event', async () => {
     await server.post(configmaps, configmap('row'));
     const events = await open(
       `${configmaps}?watch=1&fieldSelector=metadata.name%3Drow`,
@@ -69,7 +70,7 @@ describe('a watch', () => {
     await events.return?.();
   });
 
-  it('comes as metadata, and under the old path too', async () => {
+  it('can stream PartialObjectMetadata under the legacy /watch path', async () => {
     await server.post(configmaps, configmap('old', { secret: 'x' }));
     const events = await open(
       '/api/v1/watch/namespaces/default/configmaps/old',
@@ -84,7 +85,7 @@ describe('a watch', () => {
     await events.return?.();
   });
 
-  it('of more than any queue holds comes whole, at first and as it happens', async () => {
+  it('delivers initial and live events that exceed the queue size', async () => {
     const big = 'x'.repeat(1_000_000);
     const make = (names: readonly string[]): Promise<unknown> =>
       Promise.all(names.map((name) => server.post(configmaps, configmap(name, { big }))));
@@ -100,13 +101,13 @@ describe('a watch', () => {
     await events.return?.();
   });
 
-  it('ends when its time is up', async () => {
+  it('ends after timeoutSeconds', async () => {
     const events = await open(`/api/v1/nodes?watch=1&timeoutSeconds=1`);
     expect(await events.next()).toMatchObject({ done: true });
   });
 });
 
-describe('stopping', () => {
+describe('shutdown', () => {
   it('ends open watches and is done within a second', async () => {
     const other = await TestServer.start();
     const sent = request(other.options('/api/v1/nodes?watch=1'));

@@ -10,14 +10,14 @@ const named = (name: string): object | undefined =>
   services.find(({ metadata }) => metadata.name === name);
 
 describe('local APIServices', () => {
-  it('are there for every group version but the one they belong to', () => {
+  it('exist for every group version except apiregistration.k8s.io', () => {
     expect(services.map(({ metadata }) => metadata.name)).toEqual(
       expect.arrayContaining(['v1.', 'v1.apps', 'v1.autoscaling', 'v2.autoscaling']),
     );
     expect(named('v1.apiregistration.k8s.io')).toBeUndefined();
   });
 
-  it('are available and served by nobody else', () => {
+  it('are Available and have no backing Service', () => {
     expect(named('v1.apps')).toMatchObject({
       spec: { group: 'apps', version: 'v1' },
       status: {

@@ -70,7 +70,7 @@ describe('built-in resources', () => {
     });
   });
 
-  it('keeps objects of two kinds apart but events of both groups together', () => {
+  it('gives each kind its own storage path, shared by both Event groups', () => {
     const paths = rows.filter((it) => !it.virtual).map((it) => it.storage);
     const shared = new Map<string, Set<string>>();
     for (const { path, kind, apiVersion } of paths)
@@ -80,7 +80,7 @@ describe('built-in resources', () => {
     expect(row('horizontalpodautoscalers.autoscaling').storage.apiVersion).toBe('autoscaling/v2');
   });
 
-  it('knows where a real cluster keeps things', () => {
+  it('has the storage paths of kube-apiserver', () => {
     expect(row('services').storage).toMatchObject({
       path: 'services',
       kubernetesPath: 'services/specs',
@@ -105,14 +105,14 @@ describe('built-in resources', () => {
     expect(row('pods').subresources['eviction']?.kind.group).toBe('policy');
   });
 
-  it('warns of what is deprecated', () => {
+  it('has warnings for deprecated resources', () => {
     expect(row('endpoints').deprecationWarning).toBe(
       'v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice',
     );
     expect(row('services').deprecationWarning).toBeUndefined();
   });
 
-  it('serves what the one value of a kind says', () => {
+  it('derives a resource from its Kind', () => {
     const kind: Kind = {
       shortNames: ['le'],
       columns: [column('Holder', 'Who has it.', 'spec.holderIdentity')],

@@ -2,7 +2,7 @@ import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { type Case, objectOf } from './support.js';
 
 const policy = 'spec.devices[0].capacity[m].requestPolicy';
-/** A device's memory, of which each user takes a part. */
+/** Builds a device capacity that multiple allocations share. */
 const shared = (value: string, requestPolicy: JsonObject): JsonObject => ({
   m: { value, requestPolicy },
 });

@@ -372,17 +372,17 @@ const cases: [name: string, object: JsonObject, wanted: Record<string, unknown>]
 ];
 
 describe('columns', () => {
-  it.each(cases)('of %s say what kubectl users expect: case %#', (name, object, wanted) => {
+  it.each(cases)('of %s match the output of kubectl: case %#', (name, object, wanted) => {
     expect(
       cells(name, object, 'horizontalpodautoscalers.autoscaling' === name ? 'v2' : undefined),
     ).toMatchObject(wanted);
   });
 
-  it('of an IP address do not tell its age', () => {
+  it('of an IPAddress do not include Age', () => {
     expect(Object.keys(cells('ipaddresses.networking.k8s.io', {}))).toEqual(['Name', 'ParentRef']);
   });
 
-  it('of an autoscaler are the same in both versions', () => {
+  it('of an HPA are the same in both versions', () => {
     const spec = {
       scaleTargetRef: { kind: 'Deployment', name: 'web' },
       maxReplicas: 5,
@@ -394,12 +394,12 @@ describe('columns', () => {
     });
   });
 
-  it('stand an object without anything, for every kind', () => {
+  it('of every kind handle an empty object', () => {
     for (const row of rows)
       for (const column of row.columns) expect(() => column.cell({}, nowMs)).not.toThrow();
   });
 
-  it('begin with the name, but for events, and are all described', () => {
+  it('start with Name (except for Events) and all have descriptions', () => {
     for (const row of rows) {
       if (row.plural !== 'events') expect(row.columns[0]?.name).toBe('Name');
       for (const column of row.columns) expect(column.description).not.toBe('');

@@ -1,4 +1,4 @@
-// ConfigMaps and Secrets: what they hold, and what may change.
+// Tests the validation and immutability of ConfigMaps and Secrets.
 import { describe, expect, it } from '@jest/globals';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
@@ -21,12 +21,12 @@ describe('a ConfigMap', () => {
   it.each<[string, Change[], string[]]>([
     ['no empty key', [['data', { '': 'x' }]], [`data[]: Invalid value: "": ${keyRule}`]],
     [
-      'no climbing key',
+      'no key that starts with two dots',
       [['data', { '..a': 'x' }]],
       [`data[..a]: Invalid value: "..a": must not start with '..'`],
     ],
     [
-      'a key once',
+      'no key in both data and binaryData',
       [['binaryData', { key: 'AAAA' }]],
       ['data[key]: Invalid value: "key": duplicate of key present in binaryData'],
     ],
@@ -39,7 +39,7 @@ describe('a ConfigMap', () => {
     expectErrors(maps, map, changes, errors);
   });
 
-  it('counts bytes, decoded', () => {
+  it('measures its size in decoded bytes', () => {
     expect(
       createErrors(
         maps,
@@ -53,7 +53,7 @@ describe('a ConfigMap', () => {
     ).toHaveLength(1);
   });
 
-  it('stays once it is immutable', () => {
+  it('rejects data changes once it is immutable', () => {
     const fixed = { ...cloneJson(map), immutable: true };
     expect(
       updateErrors(maps, fixed, (next) => {
@@ -77,7 +77,7 @@ describe('a Secret', () => {
   const secret = (type: string, data: Record<string, string>): ReturnType<typeof objectOf> =>
     objectOf('Secret', 's', { type, stringData: data });
 
-  it('takes plain text over data and never keeps it', () => {
+  it('merges stringData over data and does not store it', () => {
     const object = created(
       secrets,
       objectOf('Secret', 's', { data: { a: 'eA==', b: 'eQ==' }, stringData: { a: 'new' } }),
@@ -116,7 +116,7 @@ describe('a Secret', () => {
     expect(createErrors(secrets, secret(type, data))).toEqual(errors);
   });
 
-  it('keeps its type', () => {
+  it('has an immutable type', () => {
     const old = created(secrets, secret('Opaque', { a: 'b' }));
     expect(
       updateErrors(secrets, old, (next) => {

@@ -1,10 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { eventFromStored, eventToStored } from '../../../apiserver/kinds/core/event/conversion.js';
-import {
-  scalerToStored,
-  scalerToV1,
-} from '../../../apiserver/kinds/autoscaling/v1-conversion.js';
+import { scalerToStored, scalerToV1 } from '../../../apiserver/kinds/autoscaling/v1-conversion.js';
 
 const scaler = (spec: JsonObject, status?: JsonObject): KubeObject => ({
   apiVersion: 'autoscaling/v2',
@@ -34,7 +31,7 @@ describe('HorizontalPodAutoscaler v1', () => {
     expect(v1.metadata.annotations).toEqual({ team: 'a' });
   });
 
-  it('carries other metrics in the annotation a real server writes', () => {
+  it('stores other metrics in the same annotation as kube-apiserver', () => {
     const metrics = [
       {
         type: 'Resource',
@@ -62,7 +59,7 @@ describe('HorizontalPodAutoscaler v1', () => {
     ]);
   });
 
-  it('loses nothing on the way there and back', () => {
+  it('round-trips without loss', () => {
     const stored = scaler(
       {
         minReplicas: 2,
@@ -120,7 +117,7 @@ describe('HorizontalPodAutoscaler v1', () => {
     expect(scalerToStored(v1)).toEqual(stored);
   });
 
-  it('makes the implicit 80 % of CPU explicit', () => {
+  it('defaults to 80% CPU utilization', () => {
     const v1 = { ...scaler({}), apiVersion: 'autoscaling/v1' };
     expect(scalerToStored(v1)['spec']).toMatchObject({ metrics: [cpu(80)] });
   });
@@ -150,7 +147,7 @@ describe('Event events.k8s.io/v1', () => {
     reportingInstance: 'node-1',
   };
 
-  it('renames what the newer group renamed', () => {
+  it('maps core fields to their new names', () => {
     expect(eventFromStored(core)).toEqual({
       apiVersion: 'events.k8s.io/v1',
       kind: 'Event',
@@ -167,7 +164,7 @@ describe('Event events.k8s.io/v1', () => {
     });
   });
 
-  it('loses nothing on the way there and back', () => {
+  it('round-trips without loss', () => {
     expect(eventToStored(eventFromStored(core))).toEqual(core);
   });
 });

@@ -1,4 +1,4 @@
-// Namespaces, Nodes, volumes, limits, Events and Endpoints: defaults and rules.
+// Tests defaults and validation of Namespaces, Nodes, volumes, limits, Events and Endpoints.
 import { describe, expect, it } from '@jest/globals';
 import {
   type Change,
@@ -14,7 +14,7 @@ import {
 
 describe('a Namespace', () => {
   const namespaces = strategyOf('namespaces');
-  it('carries its name as a label and waits for its content', () => {
+  it('gets the name label, the kubernetes finalizer and the Active phase', () => {
     const namespace = created(namespaces, objectOf('Namespace', 'team'));
     expect(namespace).toMatchObject({
       metadata: { labels: { 'kubernetes.io/metadata.name': 'team' } },
@@ -40,14 +40,14 @@ describe('a Node', () => {
     status: { capacity: { cpu: '4000m' } },
   });
 
-  it('may come with its status', () => {
+  it('keeps its status on create', () => {
     expect(created(nodes, node)).toMatchObject({
       spec: { podCIDRs: ['10.0.0.0/24'] },
       status: { capacity: { cpu: '4' }, allocatable: { cpu: '4' } },
     });
   });
 
-  it('keeps its pod CIDR and has each taint once', () => {
+  it('has an immutable podCIDR and unique taints', () => {
     expectErrors(
       nodes,
       node,
@@ -96,7 +96,7 @@ describe('volumes', () => {
     },
   });
 
-  it('a claim gets defaults and grows when bound', () => {
+  it('a PVC gets defaults and can be expanded once bound', () => {
     const old = created(claims, claim);
     expect(old).toMatchObject({
       spec: { volumeMode: 'Filesystem', resources: { requests: { storage: '1Gi' } } },
@@ -119,7 +119,7 @@ describe('volumes', () => {
     ]);
   });
 
-  it("a bound claim's attributes class goes until the volume has it", () => {
+  it('volumeAttributesClassName of a bound PVC can be unset only until it is applied', () => {
     const old = created(claims, claim);
     set(old, 'spec.volumeAttributesClassName', 'fast');
     set(old, 'status', { phase: 'Bound', capacity: { storage: '1Gi' } });
@@ -135,26 +135,26 @@ describe('volumes', () => {
 
   it.each<[string, Change[], string[]]>([
     [
-      'modes',
+      'an access mode',
       [['spec.accessModes', []]],
       ['spec.accessModes: Required value: at least 1 access mode is required'],
     ],
     ['a size', [['spec.resources', {}]], ['spec.resources[storage]: Required value']],
     [
-      'some size',
+      'a positive size',
       [['spec.resources.requests.storage', '0']],
       ['spec.resources[storage]: Invalid value: "0": must be greater than zero'],
     ],
     [
-      'one pod or several',
+      'ReadWriteOncePod to be its only access mode',
       [['spec.accessModes', ['ReadWriteOncePod', 'ReadWriteMany']]],
       ['spec.accessModes: Forbidden: may not use ReadWriteOncePod with other access modes'],
     ],
-  ])('a claim needs %s', (_what, changes, errors) => {
+  ])('a PVC needs %s', (_what, changes, errors) => {
     expectErrors(claims, claim, changes, errors);
   });
 
-  it('a volume has one source, which stays', () => {
+  it('a PV has exactly one source, which is immutable', () => {
     expect(createErrors(volumes, volume)).toEqual([]);
     expectErrors(
       volumes,
@@ -179,7 +179,7 @@ describe('volumes', () => {
 });
 
 describe('limits', () => {
-  it('a LimitRange fills its defaults and is in order', () => {
+  it('a LimitRange gets defaults and needs min, default and max in order', () => {
     const ranges = strategyOf('limitranges');
     const range = objectOf('LimitRange', 'l', {
       spec: {
@@ -205,7 +205,7 @@ describe('limits', () => {
     );
   });
 
-  it('a ResourceQuota names resources and scopes that fit', () => {
+  it('a ResourceQuota needs valid resource names and compatible scopes', () => {
     const quotas = strategyOf('resourcequotas');
     const quota = objectOf('ResourceQuota', 'q', {
       spec: { hard: { pods: '5', 'count/deployments.apps': '2', 'requests.cpu': '1000m' } },
@@ -235,7 +235,7 @@ describe('limits', () => {
 
 describe('an Event', () => {
   const events = strategyOf('events');
-  it('of an old client needs its namespace, of a new one who did what', () => {
+  it('needs a matching namespace in v1, and action and eventTime in events.k8s.io', () => {
     const old = objectOf('Event', 'e', { involvedObject: { namespace: 'default' } });
     expect(createErrors(events, old)).toEqual([]);
     expectErrors(
@@ -261,7 +261,7 @@ describe('an Event', () => {
   });
 });
 
-it('Endpoints refuse addresses nobody can reach', () => {
+it('Endpoints reject link-local addresses', () => {
   const endpoints = objectOf('Endpoints', 'e', {
     subsets: [{ addresses: [{ ip: '10.0.0.1' }], ports: [{ port: 80 }] }],
   });

@@ -60,7 +60,7 @@ describe('a CronJob', () => {
       -1,
       'spec.successfulJobsHistoryLimit: Invalid value: -1: must be greater than or equal to 0',
     ],
-  ])('refuses %s %s', (path, value, error) => {
+  ])('rejects %s %s', (path, value, error) => {
     expectErrors(crons, cron, [[path, value]], [error]);
   });
 
@@ -75,7 +75,7 @@ describe('a CronJob', () => {
     '@every -5s',
     'TZ=Europe/Berlin 0 3 * * *',
     'CRON_TZ= @hourly',
-  ])('takes %s', (schedule) => {
+  ])('accepts the schedule %s', (schedule) => {
     expect(scheduleProblem(schedule)).toBeUndefined();
   });
 
@@ -105,11 +105,11 @@ describe('a CronJob', () => {
     ['@every 1d', 'failed to parse duration @every 1d: time: unknown unit "d" in duration "1d"'],
     ['@every 1h30', 'failed to parse duration @every 1h30: time: missing unit in duration "1h30"'],
     ['@every x', 'failed to parse duration @every x: time: invalid duration "x"'],
-  ])('says what is wrong with %s', (schedule, problem) => {
+  ])('reports the error in the schedule %s', (schedule, problem) => {
     expect(scheduleProblem(schedule)).toBe(problem);
   });
 
-  it('may say the same in its schedule as often as there is room', () => {
+  it('accepts a schedule with 250,000 repeated ranges', () => {
     expect(scheduleProblem(`${'5-9,'.repeat(250_000)} * * * *`)).toBeUndefined();
   });
 });

@@ -1,4 +1,4 @@
-// What the status of a ResourceClaim may say of the devices that it was given, in the words of a real kube-apiserver.
+// Tests the validation of device status in a ResourceClaim, with kube-apiserver's error messages.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { created, lines, objectOf, strategyOf } from './support.js';
@@ -29,46 +29,46 @@ it.each<[string, JsonObject]>([
   ['conditions', allocation({ bindingConditions: ['a'], bindingFailureConditions: ['b'] })],
   ['an address', said({ networkData: { ips: ['10.0.0.7/8', '2001:db8::1/64'] } })],
   ['data', said({ data: { any: 1 } })],
-])('%s is fine', (_what, status) => {
+])('accepts %s', (_what, status) => {
   expect(errorsOf(status)).toEqual([]);
 });
 
-describe('refused', () => {
+describe('rejects', () => {
   it.each<[string, JsonObject, string]>([
     ['no pool', allocation({ pool: '' }), `${result}.pool: Required value`],
     [
-      'a request that is not there',
+      'an unknown request',
       allocation({ request: 'x' }),
       `${result}.request: Invalid value: "x": must be the name of a request in the claim or the name of a request and a subrequest separated by '/'`,
     ],
     [
-      'conditions without those of failure',
+      'bindingConditions without bindingFailureConditions',
       allocation({ bindingConditions: ['a'] }),
       `${result}.bindingFailureConditions: Invalid value: null: bindingFailureConditions are required to use bindingConditions`,
     ],
     [
-      'a configuration of nobody',
+      'an unknown configuration source',
       allocation({}, { config: [{ source: 'X', opaque: { driver: 'd', parameters: {} } }] }),
       'status.allocation.devices.config[0].source: Unsupported value: "X": supported values: "FromClaim", "FromClass"',
     ],
-    ['a device twice', said({}, device), 'status.devices[1]: Duplicate value: "d.example/p/d"'],
+    ['a duplicate device', said({}, device), 'status.devices[1]: Duplicate value: "d.example/p/d"'],
     [
-      'a device that was not given',
+      'an unallocated device',
       said({ device: 'e' }),
       'status.devices[0]: Invalid value: "d.example/p/e": must be an allocated device in the claim',
     ],
     [
-      'an address that is written in an odd way',
+      'a non-canonical address',
       said({ networkData: { ips: ['2001:DB8::1/64'] } }),
       'status.devices[0].networkData.ips[0]: Invalid value: "2001:DB8::1/64": must be in canonical form ("2001:db8::1/64")',
     ],
     [
-      'data that is no object',
+      'data that is not an object',
       said({ data: 'x' }),
       'status.devices[0].data: Invalid value: "<value omitted>": must be a valid JSON object',
     ],
     [
-      'much data',
+      'oversized data',
       said({ data: { a: 'x'.repeat(11_000) } }),
       'status.devices[0].data: Too long: may not be more than 10240 bytes',
     ],

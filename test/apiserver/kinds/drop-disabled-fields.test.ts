@@ -1,4 +1,5 @@
-// Fields of features that are switched off: a real kube-apiserver drops them, but for those of objects that have some.
+// Like kube-apiserver, the server drops fields of disabled feature gates unless the existing object
+// already uses them.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
@@ -24,7 +25,7 @@ const slice = (device: JsonObject): JsonObject => ({
   devices: [{ name: 'd', ...device }],
 });
 
-it('a Pod and a template lose them', async () => {
+it('drops disabled fields from a Pod and a Pod template', async () => {
   const template = { metadata: { labels: { a: 'b' } }, spec };
   const selector = { matchLabels: { a: 'b' } };
   const pod = objectOf('Pod', 'p', { spec });
@@ -35,7 +36,8 @@ it('a Pod and a template lose them', async () => {
       updateStrategy: { rollingUpdate: { maxUnavailable: 2, partition: 1 } },
     },
   };
-  const made = (await cluster.client().create(set)) as JsonObject; // as: what is asked of it follows
+  // Safe because the assertions below check the shape.
+  const made = (await cluster.client().create(set)) as JsonObject;
   expect(made).toHaveProperty('spec.updateStrategy.rollingUpdate', { partition: 1 });
   const ofSet = (made['spec'] as JsonObject)['template'];
   for (const { spec: left } of [await cluster.client().create(pod), ofSet] as JsonObject[]) {
@@ -47,27 +49,30 @@ it('a Pod and a template lose them', async () => {
 });
 
 it.each([
-  ['a namespace that is empty', undefined, ''],
-  ['another namespace, and a source of its own', { kind: 'PersistentVolumeClaim', name: 'x' }, 'n'],
-])('a claim with %s can still be changed', async (_what, dataSource, namespace) => {
-  const client = cluster.client();
-  const claim = objectOf('PersistentVolumeClaim', 'c', {
-    spec: {
-      ...{ accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } },
-      ...(dataSource && { dataSource }),
-      dataSourceRef: { kind: 'PersistentVolumeClaim', name: 'x', namespace },
-    },
-  });
-  const made = await client.create(claim);
-  expect(made).toHaveProperty('spec.dataSource', {
-    apiGroup: null,
-    kind: 'PersistentVolumeClaim',
-    name: 'x',
-  });
-  expect(made).toHaveProperty('spec.dataSourceRef.name', 'x');
-  made.metadata.labels = { a: 'b' };
-  expect((await client.update(made))['spec']).toEqual(made['spec']);
-});
+  ['an empty namespace', undefined, ''],
+  ['another namespace (with dataSource set)', { kind: 'PersistentVolumeClaim', name: 'x' }, 'n'],
+])(
+  'a PVC whose dataSourceRef has %s can still be updated',
+  async (_what, dataSource, namespace) => {
+    const client = cluster.client();
+    const claim = objectOf('PersistentVolumeClaim', 'c', {
+      spec: {
+        ...{ accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } },
+        ...(dataSource && { dataSource }),
+        dataSourceRef: { kind: 'PersistentVolumeClaim', name: 'x', namespace },
+      },
+    });
+    const made = await client.create(claim);
+    expect(made).toHaveProperty('spec.dataSource', {
+      apiGroup: null,
+      kind: 'PersistentVolumeClaim',
+      name: 'x',
+    });
+    expect(made).toHaveProperty('spec.dataSourceRef.name', 'x');
+    made.metadata.labels = { a: 'b' };
+    expect((await client.update(made))['spec']).toEqual(made['spec']);
+  },
+);
 
 it.each<[string, string, JsonObject, JsonObject]>([
   ['coordination.k8s.io/v1', 'Lease', { strategy: 'x', preferredHolder: 'y' }, {}],
@@ -86,7 +91,7 @@ it.each<[string, string, JsonObject, JsonObject]>([
     }),
     slice({ attributes: { a: { int: 1 } } }),
   ],
-])('%s: a %s loses them', async (apiVersion, kind, given, left) => {
+])('%s: drops disabled fields from a %s', async (apiVersion, kind, given, left) => {
   const made = await cluster.client().create(objectOf(kind, 'a.b', { apiVersion, spec: given }));
   expect(made['spec']).toMatchObject(left);
   for (const field of Object.keys(given))
@@ -94,7 +99,7 @@ it.each<[string, string, JsonObject, JsonObject]>([
   expect(JSON.stringify(made)).not.toMatch(/Mappings|"ints"/);
 });
 
-it('what is said of a Pod on its way, or added to it, does, too', async () => {
+it('drops disabled fields from Pod status and ephemeral containers', async () => {
   const client = cluster.client();
   const made = await client.create(objectOf('Pod', 'p', { spec }));
   const added = { ephemeralContainers: [{ ...container, name: 'e' }] };
@@ -112,7 +117,7 @@ it('what is said of a Pod on its way, or added to it, does, too', async () => {
   });
 });
 
-it('a node does not say where its kubelet finds a configuration', async () => {
+it('drops configSource from a Node', async () => {
   const configMap = { name: 'a', namespace: 'b', kubeletConfigKey: 'c' };
   const made = await cluster
     .client()
@@ -120,7 +125,7 @@ it('a node does not say where its kubelet finds a configuration', async () => {
   expect(made).not.toHaveProperty('spec.configSource');
 });
 
-it('one that has them keeps them', () => {
+it('keeps disabled fields that the old object already has', () => {
   const strategy = builtInResources(kinds).find(({ kind }) => kind === 'Pod')?.strategy;
   const next = objectOf('Pod', 'p', { spec });
   strategy?.prepareForUpdate?.(next, objectOf('Pod', 'p', { spec }), contextOf());

@@ -45,7 +45,7 @@ describe('durations', () => {
     ]);
   });
 
-  it('does not know how long ago nothing was', () => {
+  it('prints <unknown> for an empty timestamp', () => {
     expect(since('', 0)).toBe('<unknown>');
     expect(since('1970-01-01T00:00:00Z', 5000)).toBe('5s');
   });

@@ -1,4 +1,4 @@
-// A body has room for half a million `{}`. What each of them costs is bounded before they are looked at one by one.
+// A request body can hold half a million `{}` items, so their number is limited before defaulting.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { placementWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
@@ -11,8 +11,8 @@ const withDefaults = (kind: string, plural: string, spec: JsonObject) => () => {
   strategyOf(plural).applyDefaults?.(objectOf(kind, 'a', { spec }));
 };
 
-describe('more than the store takes, once its defaults are filled in, is too large', () => {
-  it('containers', () => {
+describe('rejects objects that would exceed the storage limit after defaulting', () => {
+  it('too many containers', () => {
     const spec = (count: number) => ({ initContainers: items(count) });
     expect(withDefaults('Pod', 'pods', spec(10_000))).not.toThrow();
     expect(withDefaults('Pod', 'pods', spec(10_001))).toThrow('too large');
@@ -20,18 +20,18 @@ describe('more than the store takes, once its defaults are filled in, is too lar
     expect(withDefaults('Deployment', 'deployments.apps', { template })).toThrow('too large');
   });
 
-  it('claims of a StatefulSet', () => {
+  it('too many volumeClaimTemplates in a StatefulSet', () => {
     const spec = { volumeClaimTemplates: items(10_001) };
     expect(withDefaults('StatefulSet', 'statefulsets.apps', spec)).toThrow('too large');
   });
 
-  it('names in a resource list', () => {
+  it('too many names in a ResourceList', () => {
     const overhead = Object.fromEntries(items(50_001).map((_, at) => [`a/${at}`, '1']));
     expect(withDefaults('Pod', 'pods', { overhead })).toThrow('too large');
   });
 });
 
-it('secrets without a name are warned of as often as an answer has room for', () => {
+it('limits the number of warnings for unnamed imagePullSecrets', () => {
   const warnings = placementWarnings({ imagePullSecrets: items(10_000) }, 'spec');
   expect(warnings.length).toBeLessThanOrEqual(2 * warningsMax);
   expect(warnings).toContain('spec.imagePullSecrets[0].name: invalid empty name ""');

@@ -1,4 +1,4 @@
-// The table language of kinds: what each of its words says of a field.
+// Tests the validator combinators that the built-in kinds use.
 import { describe, expect, it } from '@jest/globals';
 import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { notBoth, oneField } from '../../../apiserver/kinds/validation/union-validators.js';
@@ -32,11 +32,11 @@ function said(type: Fact, value: Json): string[] {
   return lines(at.errors);
 }
 
-describe('a field', () => {
+describe('field validators', () => {
   const port = portNumber;
   const range = 'must be between 1 and 65535, inclusive';
 
-  it('that is required is there and then checked', () => {
+  it('require a non-empty value before validating it', () => {
     expect(said(facts({ port: required(port) }), {})).toEqual(['port: Required value']);
     expect(said(facts({ port: required('say one') }), {})).toEqual([
       'port: Required value: say one',
@@ -46,7 +46,7 @@ describe('a field', () => {
     ]);
   });
 
-  it('that is optional is checked unless it is empty, a given one unless it is absent', () => {
+  it('skip empty values with ifNonEmpty, and only absent ones with ifSet', () => {
     expect(said(facts({ port: optional(port) }), { port: 0 })).toEqual([]);
     expect(said(facts({ port: given(port) }), { port: 0 })).toEqual([
       `port: Invalid value: 0: ${range}`,
@@ -54,20 +54,20 @@ describe('a field', () => {
     expect(said(facts({ port: given(port) }), {})).toEqual([]);
   });
 
-  it('with a bare fact is read as Go reads it', () => {
+  it('treat an absent field as the Go zero value', () => {
     expect(said(facts({ port }), {})).toEqual([`port: Invalid value: 0: ${range}`]);
     expect(said(facts({ type: oneOf('A', 'B') }), {})).toEqual([
       'type: Unsupported value: "": supported values: "A", "B"',
     ]);
   });
 
-  it('with several facts has all their errors, in turn only the first', () => {
+  it('report all errors of a list, but only one with firstError', () => {
     const [low, lower] = [atLeast(5, 'low'), atLeast(3, 'lower')];
     expect(said(facts({ a: [low, lower] }), { a: 1 })).toHaveLength(2);
     expect(said(facts({ a: inTurn(low, lower) }), { a: 1 })).toEqual(['a: Invalid value: 1: low']);
   });
 
-  it('may be shown as another', () => {
+  it('can report errors under another field name', () => {
     expect(said(facts({ a: shownAs('b', required()), c: required() }), {})).toEqual([
       'b: Required value',
       'c: Required value',
@@ -75,10 +75,10 @@ describe('a field', () => {
   });
 });
 
-describe('a type', () => {
+describe('object validators', () => {
   const item = facts({ name: required(unique), count: notNegative });
 
-  it('holds in each item of a list, where names may have to differ', () => {
+  it('validate each list item and detect duplicate names', () => {
     const items: JsonObject[] = [{ name: 'a' }, { name: 'a', count: -1 }, {}];
     expect(said(facts({ items: [itemsMax(2), list(item)] }), { items })).toEqual([
       'items: Too many: 3: must have at most 2 items',
@@ -88,18 +88,18 @@ describe('a type', () => {
     ]);
   });
 
-  it('may look at the keys of a map', () => {
+  it('can validate the keys of a map', () => {
     expect(said(facts({ data: keys(oneOf('a')) }), { data: { a: '', b: '' } })).toEqual([
       'data[b]: Unsupported value: "b": supported values: "a"',
     ]);
   });
 
-  it('says nothing of an absent object, but of an absent struct', () => {
+  it('skip an absent object but validate an absent struct', () => {
     expect(said(facts({ item }), {})).toEqual([]);
     expect(said(facts({ item: struct(item) }), {})).toEqual(['item.name: Required value']);
   });
 
-  it('has rules across its fields, at their place among the rows', () => {
+  it('run cross-field rules in declaration order', () => {
     const type = facts({ a: required() }, notBoth(['a', 'b'], 'one'), { b: required() });
     expect(said(type, { a: '', b: '' })).toEqual([
       'a: Required value',
@@ -108,7 +108,7 @@ describe('a type', () => {
     ]);
   });
 
-  it('may be a choice: the first field is checked, others are refused', () => {
+  it('validate the first field of a union and forbid the others', () => {
     const choice = facts(oneField({ x: item, y: item }, { none: 'choose', more: 'too many' }));
     expect(said(facts({ at: choice }), { at: {} })).toEqual(['at: Required value: choose']);
     expect(said(facts({ at: choice }), { at: { x: {}, y: {} } })).toEqual([
@@ -118,7 +118,7 @@ describe('a type', () => {
   });
 });
 
-it('a field that is immutable keeps its meaning, not its text', () => {
+it('immutable fields are compared semantically', () => {
   const old = objectOf('Deployment', 'a', { spec: { selector: { a: '1' }, other: [] } });
   const kept = immutable('spec.selector', 'spec.other');
   expect(kept(objectOf('Deployment', 'a', { spec: { selector: { a: '1' } } }), old)).toEqual([]);

@@ -1,9 +1,13 @@
-// Names that every JavaScript object inherits are ordinary text to a client: as the value of any field and as a key of any
-// map they are answered as a word of the same letters is that nothing inherits.
+// Names of Object.prototype properties must behave like any other string, both as field values and
+// as map keys.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { setKey } from '../../../apiserver/apimachinery/json/keys.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import type { Verb } from '../../../apiserver/kinds/resource.js';
 import { typeOf } from '../../../apiserver/schema/compile-type.js';
@@ -11,20 +15,20 @@ import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
 import { everyKind, type KindCase } from '../../support/every-kind.js';
 import { Desk, parse, type Ask } from '../../support/rest-fixture.js';
 
-/** Each with its ordinary twin: the same characters where rules for names look at them. */
+/** Pairs each inherited name with a control string that name validation treats the same way. */
 const twins = [
   ['constructor', 'construktor'],
   ['toString', 'toStrimg'],
   ['__proto__', '__prota__'],
 ] as const;
 
-/** A member; the first item of a list; the one key of a map. */
+/** A property name, the first item of a list, or a key of a map. */
 type Step = string | typeof item | typeof key;
 const item = Symbol('item');
 const key = Symbol('key');
 type Path = readonly Step[];
 
-/** Everywhere that text can stand. A struct that many kinds have is walked in the first of them. */
+/** Yields the path of every string. A struct shared by several kinds is visited only once. */
 function* textPaths(type: Type, walked: Set<string>, path: Path = []): Generator<Path> {
   if (type.leaf === 'string') yield path;
   if (type.leaf !== undefined) return;
@@ -40,7 +44,7 @@ function* textPaths(type: Type, walked: Set<string>, path: Path = []): Generator
   }
 }
 
-/** A copy of the object that has the word there, as a value or as a key. */
+/** Returns a copy of the object with the word at the path, as a value or as a key. */
 function withWord(value: Json | undefined, [step, ...below]: Path, word: string): Json {
   if (step === undefined) return word;
   if (step === item) {
@@ -65,7 +69,7 @@ const placeOf = ({ path, isNamespaced }: KindCase): Ask => {
   return { group, version, resource, ...(isNamespaced && { namespace: 'verbs' }) };
 };
 
-/** What comes of the request, with its warnings, and what `kubectl get` prints of the object. */
+/** Returns the response, its warnings and its table cells as one string. */
 async function outcomeOf(verb: Verb, ask: Ask): Promise<string> {
   const warnings: string[] = [];
   try {
@@ -80,23 +84,24 @@ async function outcomeOf(verb: Verb, ask: Ask): Promise<string> {
   }
 }
 
-/** What each request draws anew. */
+/** Matches values that are generated for each request: UIDs and cluster IPs. */
 const drawn = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|10\.0\.0\.\d+/g;
 
-/** Without the word: as it is, in small letters, and as a Secret holds it. */
+/** Masks the word (verbatim, lowercase and base64) and the generated values. */
 const withoutWord = (answer: string, word: string): string =>
   [word, word.toLowerCase(), btoa(word)]
     .reduce((text, form) => text.replaceAll(form, 'WORD'), answer)
     .replace(drawn, 'DRAWN');
 
-/** Where the answers to the two twins differ when one after another stands in each place. */
+/** Tries both names of each pair at each path and returns the cases whose responses differ. */
 async function differences(verb: Verb, ask: Ask, object: object, paths: Path[]): Promise<string[]> {
   const found: string[] = [];
   for (const path of paths) {
     const asStatus = path[0] === 'status' && verb === 'update' ? { subresource: 'status' } : {};
     for (const pair of twins) {
       const answers = pair.map(async (word) => {
-        const body = withWord(object as JsonObject, path, word); // as: the cases are JSON
+        // Safe because the test cases are JSON.
+        const body = withWord(object as JsonObject, path, word);
         const asked = { ...ask, ...asStatus, body, query: 'dryRun=All' };
         return withoutWord(await outcomeOf(verb, asked), word);
       });
@@ -108,7 +113,7 @@ async function differences(verb: Verb, ask: Ask, object: object, paths: Path[]):
   return found;
 }
 
-it('are answered as other names are', async () => {
+it('Object.prototype property names get the same responses as other names', async () => {
   const walked = new Set<string>();
   for (const kind of everyKind) {
     const ask = placeOf(kind);

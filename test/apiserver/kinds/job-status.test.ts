@@ -1,4 +1,4 @@
-// The status of a Job, as its controller, one of another maker, or a test writes it.
+// Tests the validation of Job status updates.
 import { describe, expect, it } from '@jest/globals';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -50,15 +50,15 @@ const errorsOf = (before: JsonObject, after: JsonObject, object = job): string[]
 
 describe("a Job's status", () => {
   it.each([
-    ['to its success', [{}, running, toSucceed, complete, complete]],
-    ['to its failure', [{}, running, toFail, failed]],
-    ['to its end in one step', [{}, complete]],
-  ])('goes %s as the Job controller writes it', (_what, states) => {
+    ['to Complete', [{}, running, toSucceed, complete, complete]],
+    ['to Failed', [{}, running, toFail, failed]],
+    ['to Complete in one step', [{}, complete]],
+  ])('can progress %s as the Job controller writes it', (_what, states) => {
     for (const [at, after] of states.slice(1).entries())
       expect(errorsOf(states[at] ?? {}, after)).toEqual([]);
   });
 
-  it('says of a finished Job when it ran and why it ended', () => {
+  it('needs timestamps and the interim condition once finished', () => {
     expect(errorsOf(running, { succeeded: 1, conditions: conditions('Complete') })).toEqual([
       'completionTime: Required value: completionTime is required for Complete jobs',
       'conditions: Invalid value: cannot set Complete=True condition without the SuccessCriteriaMet=true condition',
@@ -82,30 +82,30 @@ describe("a Job's status", () => {
       ['terminating: Invalid value: 2: terminating>0 is invalid for finished job'],
     ],
     [
-      'pods to count',
+      'uncounted pods',
       { uncountedTerminatedPods: { failed: ['a'] } },
       ['uncountedTerminatedPods: Invalid value: {"failed":["a"]}: must be empty for finished job'],
     ],
     [
-      'an end before its start',
+      'completionTime before startTime',
       { completionTime: '2025-01-01T00:00:00Z' },
       [
         'completionTime: Invalid value: "2025-01-01T00:00:00Z": must be equal to or after `startTime`',
       ],
     ],
     [
-      'both ends',
+      'both success and failure conditions',
       { conditions: conditions('SuccessCriteriaMet', 'Complete', 'FailureTarget') },
       [
         'conditions: Invalid value: cannot set Complete=True and FailureTarget=true conditions',
         'conditions: Invalid value: cannot set SuccessCriteriaMet=True and FailureTarget=true conditions',
       ],
     ],
-  ])('leaves a finished Job without %s', (_what, change, errors) => {
+  ])('rejects a finished Job with %s', (_what, change, errors) => {
     expect(errorsOf(running, { ...complete, ...change })).toEqual(errors);
   });
 
-  it('takes nothing back', () => {
+  it('rejects reverting terminal conditions, counters and completionTime', () => {
     expect(errorsOf(complete, { ...running, active: 0, ready: 0 })).toEqual([
       'conditions: Invalid value: cannot disable the terminal Complete=True condition',
       'succeeded: Invalid value: 0: cannot decrease the succeeded counter',
@@ -119,7 +119,7 @@ describe("a Job's status", () => {
     expect(errorsOf({ startTime, conditions: conditions('Suspended') }, resumed)).toEqual([]);
   });
 
-  it('names each index once, and those that there are', () => {
+  it('needs indexes that are in range, ordered and disjoint', () => {
     const errors = (completedIndexes: string, failedIndexes: string): string[] =>
       errorsOf({}, { completedIndexes, failedIndexes }, indexed);
     expect(errors('0,2-3', '1,4')).toEqual([]);
@@ -136,7 +136,7 @@ describe("a Job's status", () => {
     ]);
   });
 
-  it('counts each pod once, and no more ready ones than active', () => {
+  it('needs unique uncounted Pods and no more ready than active ones', () => {
     const uncountedTerminatedPods = { succeeded: ['a', ''], failed: ['a'] };
     expect(errorsOf({}, { ready: 1, uncountedTerminatedPods })).toEqual([
       'uncountedTerminatedPods.succeeded[1]: Invalid value: "": must not be empty',
@@ -145,7 +145,7 @@ describe("a Job's status", () => {
     ]);
   });
 
-  it('may be changed elsewhere while something old is wrong', () => {
+  it('tolerates existing violations in unchanged fields', () => {
     const old = { conditions: conditions('Complete') };
     expect(errorsOf(old, { ...old, succeeded: 1 })).toEqual([]);
     const idle = cloneJson(job);

@@ -1,4 +1,4 @@
-// A Job's defaults, labels and rules.
+// Tests Job defaults, labels and validation.
 import { describe, expect, it } from '@jest/globals';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -20,7 +20,7 @@ const jobs = strategyOf('jobs.batch');
 const job = objectOf('Job', 'pi', { spec: { template: { spec: once.spec } } });
 
 describe('a Job', () => {
-  it('selects its pods by its uid and takes their labels', () => {
+  it('gets defaults, generated labels and a selector on its UID', () => {
     const labels = {
       'batch.kubernetes.io/controller-uid': 'uid-1',
       'batch.kubernetes.io/job-name': 'pi',
@@ -46,7 +46,7 @@ describe('a Job', () => {
   });
 
   it.each([
-    ['what comes to them later included', {}, ['app', 'job-name']],
+    ['including generated ones', {}, ['app', 'job-name']],
     ['unless it has its own', { a: 'b' }, ['a']],
   ])('has the labels of its template, %s', (_when, labels, expected) => {
     const labelled = { metadata: { labels: { app: 'x' } }, spec: once.spec };
@@ -58,19 +58,19 @@ describe('a Job', () => {
 
   const rows: [string, Change[], string[]][] = [
     [
-      'pods that end',
+      'a restartPolicy of OnFailure or Never',
       [['spec.template.spec.restartPolicy', undefined]],
       ['spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"'],
     ],
     [
-      'its own labels',
+      'a job-name label that matches its name',
       [['spec.template.metadata', { labels: { 'job-name': 'other' } }]],
       [
         `spec.template.metadata.labels[job-name]: Invalid value: {"batch.kubernetes.io/job-name":"pi","job-name":"other","batch.kubernetes.io/controller-uid":"uid-1","controller-uid":"uid-1"}: must be 'pi'`,
       ],
     ],
     [
-      'an end when indexed',
+      'completions when indexed',
       [
         ['spec.completionMode', 'Indexed'],
         ['spec.parallelism', 2],
@@ -78,7 +78,7 @@ describe('a Job', () => {
       ['spec.completions: Required value: when completion mode is Indexed'],
     ],
     [
-      'indexes for limits by index',
+      'Indexed mode for backoffLimitPerIndex',
       [['spec.backoffLimitPerIndex', 1]],
       ['spec.backoffLimitPerIndex: Invalid value: 1: requires indexed completion mode'],
     ],
@@ -90,7 +90,7 @@ describe('a Job', () => {
       ],
     ],
     [
-      'exit codes that fail',
+      'valid onExitCodes',
       [
         [
           'spec.podFailurePolicy',
@@ -115,7 +115,7 @@ describe('a Job', () => {
     expectErrors(jobs, job, changes, errors);
   });
 
-  it('keeps template and completions, unless suspended or indexed', () => {
+  it('has an immutable template and completions, except for some fields while suspended', () => {
     const old = created(jobs, job);
     const image = (next: KubeObject): void => {
       set(next, 'spec.template.spec.containers.0.image', 'b');

@@ -1,5 +1,5 @@
-// A row or a rule that names a field which its type does not have would never say anything. So every kind checks
-// objects that write down what they are asked for and do not have.
+// A validator for a misspelled field would never fail. To catch that, every kind validates proxy
+// objects that record reads of fields that are not in the schema.
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
@@ -7,7 +7,7 @@ import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachine
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { kinds } from '../../support/kinds.js';
 
-/** Kinds that share a table, and fields that only the others have. */
+/** Expected unknown fields: these types share a validator with a type that has the field. */
 const shared = [
   'HorizontalPodAutoscalerSpec.behavior',
   'HorizontalPodAutoscalerSpec.metrics',
@@ -28,7 +28,7 @@ const { definitions } = JSON.parse(readFileSync(file, 'utf8')) as {
 const depthMax = 14;
 const words = ['a', 'Local', 'ClientIP', 'Indexed', 'LoadBalancer'];
 
-/** Makes objects of a type with about half of its fields, never the same. */
+/** Generates pseudo-random objects of a type, with about half of the fields set. */
 class Maker {
   readonly unknown = new Set<string>();
   #state = 7;
@@ -77,11 +77,11 @@ class Maker {
   }
 }
 
-it('no rule of a kind asks for a field that its type does not have', () => {
+it('no validator reads a field that is not in the schema', () => {
   const maker = new Maker();
   for (const { schema, strategy } of builtInResources(kinds))
     for (let run = 0; run < 10; run++) {
-      // Made after the schema of a kind.
+      // Safe because the objects are generated from the schema of a kind.
       const [object, old] = [1, 2].map(() => maker.make({ $ref: schema }, '')) as [
         KubeObject,
         KubeObject,

@@ -1,4 +1,5 @@
-// Lists as long as a body allows are checked in one pass. Compared each with each, one of these takes minutes.
+// The longest lists that fit in a request must be processed in linear time. A quadratic algorithm
+// would take minutes for each case.
 import { describe, expect, it } from '@jest/globals';
 import { violationsMax } from '../../../apiserver/apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -21,8 +22,8 @@ const object = (kind: string, more: JsonObject): KubeObject => ({
   ...more,
 });
 
-describe('a list of 200,000', () => {
-  it('values of a storage class, all different but one, has one duplicate', () => {
+describe('a list of 200,000 items is processed in linear time', () => {
+  it('finding a duplicate among StorageClass topology values', () => {
     const matchLabelExpressions = [{ key: 'zone', values: [...texts(), 't7'] }];
     const allowedTopologies = [{ matchLabelExpressions }];
     const found = kinds['storageclasses.storage.k8s.io']?.validate?.(
@@ -33,12 +34,12 @@ describe('a list of 200,000', () => {
     ]);
   });
 
-  it('finalizers may stay on an object that is being deleted', () => {
+  it('comparing the finalizers of a terminating object', () => {
     const meta = { name: 'a', finalizers: texts(), deletionTimestamp: '2026-01-01T00:00:00Z' };
     expect(validateObjectMetaUpdate({ ...meta, finalizers: texts() }, meta)).toEqual([]);
   });
 
-  it('keys whose labels a pod is spread by are compared with as many expressions', () => {
+  it('comparing matchLabelKeys with selector expressions', () => {
     const matchLabelKeys = [...texts(), 'x0'];
     const matchExpressions = texts().map((_, n) => ({ key: `x${n}`, operator: 'Exists' }));
     const spread = {
@@ -56,7 +57,7 @@ describe('a list of 200,000', () => {
     );
   });
 
-  it('host:port pairs that are none is refused with no more errors than anybody reads', () => {
+  it('rejecting invalid host:port pairs, up to the error limit', () => {
     const quobyte = { volume: 'v', registry: ','.repeat(many) };
     const found = kinds['pods']?.validate?.(
       object('Pod', { spec: { volumes: [{ name: 'v', quobyte }] } }),
@@ -65,7 +66,7 @@ describe('a list of 200,000', () => {
     expect(found?.length).toBe(violationsMax + 1);
   });
 
-  it('keys of a list in a schema are all properties', () => {
+  it('checking list map keys against schema properties', () => {
     const keys = texts(50_000);
     const properties = Object.fromEntries(keys.map((key) => [key, { type: 'string' } as const]));
     const list: SchemaNode = {
@@ -78,12 +79,12 @@ describe('a list of 200,000', () => {
   });
 });
 
-/** Compared each with each, these take minutes, too; fewer do since more has to be looked at of each. */
-describe('a list of 50,000', () => {
+/** These cases use fewer items because each item takes more work. */
+describe('a list of 50,000 items is processed in linear time', () => {
   const fifty = texts(50_000);
   const context = contextOf();
 
-  it('containers has as many annotations that name them', () => {
+  it('matching AppArmor annotations with containers', () => {
     const prefix = 'container.apparmor.security.beta.kubernetes.io/';
     const annotations = Object.fromEntries(fifty.map((name) => [prefix + name, 'unconfined']));
     const containers = fifty.map((name) => ({ name, image: 'a' }));
@@ -92,13 +93,13 @@ describe('a list of 50,000', () => {
     expect(found.filter(({ message }) => message.includes('container not found'))).toEqual([]);
   });
 
-  it('topology keys of a driver, one of them twice, has one duplicate', () => {
+  it('finding a duplicate among CSINode topology keys', () => {
     const drivers = [{ name: 'a.b', nodeID: 'a', topologyKeys: [...fifty, 't7'] }];
     const node = object('CSINode', { spec: { drivers } });
     expect(kinds['csinodes.storage.k8s.io']?.validate?.(node)).toHaveLength(1);
   });
 
-  it('conditions of a pod, or of a request for a certificate, keeps what was said before', () => {
+  it('carrying over the fields of Pod and CSR conditions', () => {
     const said = { status: 'True', observedGeneration: 3, lastTransitionTime: 'then' };
     const old = object('Pod', {
       status: { conditions: fifty.map((type) => ({ type, ...said })) },
@@ -110,7 +111,7 @@ describe('a list of 50,000', () => {
     expect(conditions.at(-1)).toMatchObject(said);
   });
 
-  it('ports of a service has the node ports it had', () => {
+  it('preserving the node ports of a Service', () => {
     const portsWith = (more: (index: number) => JsonObject): JsonObject[] =>
       fifty.map((name, index) => ({ name, port: 1, ...more(index) }));
     const old = portsWith((index) => ({ nodePort: index + 1 }));
@@ -121,7 +122,7 @@ describe('a list of 50,000', () => {
     expect(ports.at(-1)).toMatchObject({ nodePort: 50_000 });
   });
 
-  it('addresses with as many ports is shown by three of them', () => {
+  it('printing the first three address and port combinations of Endpoints', () => {
     const subsets = [
       { addresses: fifty.map((ip) => ({ ip })), ports: fifty.map((_, port) => ({ port })) },
     ];
@@ -132,7 +133,7 @@ describe('a list of 50,000', () => {
   });
 });
 
-describe('a pod with resources of 40,000 names', () => {
+describe('a Pod with 40,000 resource names', () => {
   const pod = (prefix: string): KubeObject => {
     const limits = Object.fromEntries(texts(40_000).map((name) => [prefix + name, '1']));
     return object('Pod', { spec: { containers: [{ name: 'a', resources: { limits } }] } });
@@ -142,14 +143,14 @@ describe('a pod with resources of 40,000 names', () => {
       field.includes('.limits['),
     );
 
-  it('is fine when they are, and refused for the first of them when they are not', () => {
+  it('is accepted if they are valid, and otherwise rejected up to the error limit', () => {
     expect(errorsIn('example.com/')).toEqual([]);
     const count = errorsIn('').length;
     expect(count).toBeGreaterThan(0);
     expect(count).toBeLessThanOrEqual(violationsMax + 1);
   });
 
-  it('has its class of service from two of them', () => {
+  it('gets its QoS class without enumerating them', () => {
     let walks = 0;
     const ownKeys = (target: JsonObject): (string | symbol)[] => {
       walks++;
@@ -162,8 +163,8 @@ describe('a pod with resources of 40,000 names', () => {
   });
 });
 
-describe('a service of 2,000 node ports', () => {
-  it('looks at each port a few times for their claims', () => {
+describe('a Service with 2,000 node ports', () => {
+  it('reads each port only a few times to compute its allocations', () => {
     let looks = 0;
     const ports = Array.from({ length: 2_000 }, (_, index) => ({
       get nodePort() {
@@ -178,8 +179,8 @@ describe('a service of 2,000 node ports', () => {
   });
 });
 
-describe('a selector of thousands of values', () => {
-  it('looks each label up', () => {
+describe('a selector with thousands of values', () => {
+  it('matches labels by set lookup', () => {
     const selector = parseLabelSelector(`a in (${texts(9_000).join(',')})`);
     const matching = texts().filter((a) => selector.matches({ a }));
     expect(matching).toHaveLength(9_000);

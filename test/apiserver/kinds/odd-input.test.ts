@@ -39,7 +39,7 @@ function mutate(value: Json | undefined, path: number[], scrap: Json): Json | un
   return copy;
 }
 
-it('no strategy ever fails on odd input: it reports, or passes', async () => {
+it('strategies do not throw on malformed input', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.constantFrom(...names),

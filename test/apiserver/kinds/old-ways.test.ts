@@ -1,4 +1,4 @@
-// Warnings of what has a better way by now: the words of a real kube-apiserver.
+// Checks that deprecation warnings match those of kube-apiserver.
 import { expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { objectOf, strategyOf, template } from './support.js';
@@ -84,12 +84,12 @@ it.each<[string, JsonObject, string[]]>([
       'spec.volumeClaimTemplates[0].resources.requests[storage]: fractional byte value "1500m" is invalid, must be an integer',
     ],
   ],
-])('%s warn', (name, rest, warnings) => {
+])('%s return warnings', (name, rest, warnings) => {
   const object = objectOf('Any', 'a', rest);
   expect(strategyOf(name).warnings?.(object, undefined)).toEqual(warnings);
 });
 
-it('who changes no template of a workload hears nothing of it', () => {
+it('a workload update does not warn about an unchanged template', () => {
   const old = objectOf('Deployment', 'a', {
     metadata: { generation: 1 },
     spec: { template: { ...template, ...annotated('seccomp.security.alpha.kubernetes.io/pod') } },

@@ -22,12 +22,12 @@ describe.each(cases.map((entry) => [entry.strategy, entry] as const))('%s', (nam
     expect(created(strategy, entry.valid)).toMatchObject(entry.becomes ?? {});
   });
 
-  it('refuse what breaks a rule', () => {
+  it('reject invalid objects', () => {
     for (const [changes, errors] of entry.refused)
       expectErrors(strategy, entry.valid, changes, errors);
   });
 
-  it('keep what may not change', () => {
+  it('reject changes to immutable fields', () => {
     for (const [path, value, error] of entry.fixed ?? [])
       expect(
         updateErrors(strategy, created(strategy, entry.valid), (next) => {
@@ -37,7 +37,7 @@ describe.each(cases.map((entry) => [entry.strategy, entry] as const))('%s', (nam
   });
 });
 
-it('a CertificateSigningRequest says who asked, whatever it claims', () => {
+it('a CertificateSigningRequest records the requester, overriding the user in its spec', () => {
   const request = objectOf('CertificateSigningRequest', 'c', {
     spec: {
       username: 'root',

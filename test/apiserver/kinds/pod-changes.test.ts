@@ -1,11 +1,13 @@
-// What an update may change of a Pod, row by row: each was sent to a real server, which said the same.
+// Tests which Pod fields an update can change. Each case was verified against kube-apiserver.
 import { describe, expect, it } from '@jest/globals';
 import type { Json, JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { type Change, created, objectOf, set, strategyOf, updateErrors } from './support.js';
 
 const pods = strategyOf('pods');
 
-/** What is told of a Pod with this spec that is changed so; of the last error, which lists what may change, the differences alone. */
+/**
+ * Returns the errors for a spec update. The generic "may not change" error is reduced to its diff.
+ */
 function told(spec: JsonObject, changes: readonly Change[]): string[] {
   const containers = [{ name: 'a', image: 'a:1' }];
   const old = created(pods, objectOf('Pod', 'p', { spec: { containers, ...spec } }));
@@ -27,13 +29,13 @@ const hostname: Change = ['hostname', 'other'];
 describe('an update of a Pod', () => {
   it.each<Row>([
     [
-      'says nothing else when containers come or go',
+      'reports only one error when containers are added or removed',
       { initContainers: [{ name: 'i', image: 'i:1' }] },
       [['initContainers', []], hostname],
       ['spec.initContainers: Forbidden: pod updates may not add or remove containers'],
     ],
     [
-      'lets a deadline come closer',
+      'can shorten the deadline',
       { [deadline]: 5 },
       [
         [deadline, 4],
@@ -42,7 +44,7 @@ describe('an update of a Pod', () => {
       [],
     ],
     [
-      'keeps a deadline',
+      'cannot remove the deadline',
       { [deadline]: 5 },
       [[deadline, undefined], hostname],
       [
@@ -51,7 +53,7 @@ describe('an update of a Pod', () => {
       ],
     ],
     [
-      'says nothing else of a deadline that is none',
+      'reports only the deadline when it is invalid',
       {},
       [[deadline, -1], hostname],
       [
@@ -60,31 +62,31 @@ describe('an update of a Pod', () => {
       ],
     ],
     [
-      'lets tolerations hold for another time, and come in any order',
+      'can add and reorder tolerations and change tolerationSeconds',
       { tolerations: [tolerates('a', 5)] },
       [['tolerations', [tolerates('b', 5), tolerates('a', 9)]]],
       [],
     ],
     [
-      'lets gates change places, and go',
+      'can reorder and remove scheduling gates',
       { schedulingGates: [{ name: 'a' }, { name: 'b' }, { name: 'c' }] },
       [['schedulingGates', [{ name: 'c' }, { name: 'a' }]]],
       [],
     ],
     [
-      'lets a negative time to end become 1',
+      'can change a negative grace period to 1',
       { terminationGracePeriodSeconds: -1 },
       [['terminationGracePeriodSeconds', 1]],
       [],
     ],
     [
-      'lets it become nothing else',
+      'cannot change a negative grace period to another value',
       { terminationGracePeriodSeconds: -1 },
       [['terminationGracePeriodSeconds', 2]],
       ['- terminationGracePeriodSeconds: 1\n+ terminationGracePeriodSeconds: 2'],
     ],
     [
-      'steers it nowhere else',
+      'cannot add a nodeSelector',
       {},
       [['nodeSelector', { disk: 'ssd' }]],
       ['+ nodeSelector: {"disk":"ssd"}'],
@@ -109,16 +111,16 @@ const shownZone = '{"Key":"zone","Operator":"In","Values":["a"]}';
 const shownDisk = '{"Key":"disk","Operator":"In","Values":["ssd"]}';
 const onlyMore = 'only additions are allowed (no mutations or deletions)';
 
-describe('a Pod that waits at a gate', () => {
+describe('a Pod with scheduling gates', () => {
   it.each<Row>([
     [
-      'may be steered by more labels',
+      'can add to its nodeSelector',
       { ...gated, nodeSelector: { disk: 'ssd' } },
       [['nodeSelector.zone', 'a']],
       [],
     ],
     [
-      'keeps the labels it is steered by',
+      'cannot change existing nodeSelector entries',
       { ...gated, nodeSelector: { disk: 'ssd' } },
       [['nodeSelector.disk', 'hdd'], hostname],
       [
@@ -126,10 +128,15 @@ describe('a Pod that waits at a gate', () => {
         '+ hostname: "other"',
       ],
     ],
-    ['may be given terms', gated, [[terms, [term(zone), term(disk)]]], []],
-    ['may need more in a term', affineTo(term(zone)), [[`${terms}.0`, term(zone, disk)]], []],
+    ['can gain node affinity terms', gated, [[terms, [term(zone), term(disk)]]], []],
     [
-      'keeps what a term needs, in its place',
+      'can append requirements to a term',
+      affineTo(term(zone)),
+      [[`${terms}.0`, term(zone, disk)]],
+      [],
+    ],
+    [
+      'cannot reorder the requirements of a term',
       affineTo(term(zone)),
       [[`${terms}.0`, term(disk, zone)]],
       [
@@ -137,7 +144,7 @@ describe('a Pod that waits at a gate', () => {
       ],
     ],
     [
-      'keeps a term that matches nothing',
+      'cannot change an empty term',
       affineTo({}),
       [[`${terms}.0`, term(zone)]],
       [
@@ -145,7 +152,7 @@ describe('a Pod that waits at a gate', () => {
       ],
     ],
     [
-      'keeps the number of its terms',
+      'cannot change the number of terms',
       affineTo(term(zone)),
       [['affinity', undefined]],
       [
@@ -153,7 +160,7 @@ describe('a Pod that waits at a gate', () => {
       ],
     ],
     [
-      'stays as near to other Pods as it was',
+      'cannot change its Pod affinity',
       gated,
       [
         [terms, [term(zone)]],
@@ -167,7 +174,7 @@ describe('a Pod that waits at a gate', () => {
 });
 
 describe('the annotations of a Pod', () => {
-  it('about AppArmor stay as they were created', () => {
+  it('for AppArmor are immutable', () => {
     const key = 'container.apparmor.security.beta.kubernetes.io/a';
     const before = objectOf('Pod', 'p', { metadata: { annotations: { [key]: 'unconfined' } } });
     const after = objectOf('Pod', 'p', {

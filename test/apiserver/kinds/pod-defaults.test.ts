@@ -34,7 +34,7 @@ describe('defaults of a Pod', () => {
     });
   });
 
-  it('let it end for a second at least', () => {
+  it('raise a negative termination grace period to 1', () => {
     const pod = cloneJson(nginxPod);
     set(pod, 'spec.terminationGracePeriodSeconds', -5);
     expect(created(pods, pod)).toHaveProperty('spec.terminationGracePeriodSeconds', 1);
@@ -60,7 +60,7 @@ describe('defaults of a Pod', () => {
       'nginx:latest@sha256:0123456789012345678901234567890123456789012345678901234567890123',
       'Always',
     ],
-  ])('pull %s %s', (image, policy) => {
+  ])('set imagePullPolicy for %s to %s', (image, policy) => {
     const pod = cloneJson(nginxPod);
     set(pod, 'spec.containers.0.image', image);
     expect(created(pods, pod)).toHaveProperty('spec.containers.0.imagePullPolicy', policy);
@@ -143,7 +143,7 @@ describe('defaults of a Pod', () => {
       { limits: { cpu: '500m', memory: '1Gi' } },
     ],
     ['Burstable', { limits: { cpu: '1', memory: '1Gi' } }, { requests: { cpu: '1' } }],
-  ])('make a pod %s', (qosClass, first, second) => {
+  ])('set the QoS class to %s', (qosClass, first, second) => {
     const pod = objectOf('Pod', 'qos', {
       spec: {
         containers: [

@@ -1,4 +1,4 @@
-// What a Pod's annotations, volumes and files are warned of, and what a new one gets from them: the answers of a real kube-apiserver.
+// Checks Pod warnings and the handling of deprecated annotations against kube-apiserver.
 import { expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { contextOf, created, createErrors, objectOf, strategyOf } from './support.js';
@@ -13,14 +13,14 @@ const files = (...paths: string[]) => ({ items: paths.map((path) => ({ key: path
 
 it.each<[string, JsonObject, string[]]>([
   [
-    'a configMap whose files take the place of others',
+    'overlapping paths in a configMap volume',
     { configMap: { name: 'x', ...files('a', 'a/b', 'ab', 'a/') } },
     ['"a/b" with "a"', '"a" with "a"', '"a" with "a/b"'].map(
       (paths) => `volume "v" (ConfigMap "x"): overlapping paths: ${paths}`,
     ),
   ],
   [
-    'sources that do',
+    'overlapping projected sources',
     {
       projected: {
         sources: [
@@ -36,22 +36,22 @@ it.each<[string, JsonObject, string[]]>([
     ],
   ],
   [
-    'a source that works no more',
+    'a removed volume plugin',
     { quobyte: { registry: 'a:1', volume: 'b' } },
     ['spec.volumes[0].quobyte: deprecated in v1.22, non-functional in v1.25+'],
   ],
-])('of %s', (_what, volume, warnings) => {
+])('warns about %s', (_what, volume, warnings) => {
   expect(warningsOf({ volumes: [{ name: 'v', ...volume }] })).toEqual(warnings);
 });
 
-it('tens of thousands of files take no time', () => {
+it('checks 50,000 volume paths for overlaps quickly', () => {
   const paths = Array.from({ length: 50_000 }, (_, index) => `${index}/a`);
   expect(warningsOf({ volumes: [{ name: 'v', secret: files(...paths) }] })).toEqual([]);
 });
 
 it.each<[string, JsonObject, string[]]>([
   [
-    'a variable that does not add to the one it hides',
+    'a shadowed environment variable',
     {
       containers: [
         {
@@ -69,29 +69,29 @@ it.each<[string, JsonObject, string[]]>([
     ],
   ],
   [
-    'an address without a port',
+    'hostIP without hostPort',
     { containers: [{ ...main, ports: [{ containerPort: 80, hostIP: '1.2.3.4' }] }] },
     [
       'containers[0].ports[0]: hostIP set without hostPort: {Name: HostPort:0 ContainerPort:80 Protocol:TCP HostIP:1.2.3.4}',
     ],
   ],
   [
-    'parts of a byte',
+    'a fractional byte quantity',
     { overhead: { memory: '1500m' } },
     ['overhead[memory]: fractional byte value "1500m" is invalid, must be an integer'],
   ],
   [
-    'long forms of addresses',
+    'a non-canonical IP address',
     { dnsConfig: { nameservers: ['1.1.1.1', 'FE80:0::1'] } },
     [
       'dnsConfig.nameservers[1]: IPv6 address "FE80:0::1" should be in RFC 5952 canonical format ("fe80::1")',
     ],
   ],
-])('of %s', (_what, spec, warnings) => {
+])('warns about %s', (_what, spec, warnings) => {
   expect(warningsOf(spec)).toEqual(warnings.map((text) => `spec.${text}`));
 });
 
-it('long paths are compared with fewer others', () => {
+it('limits the overlap check for long paths', () => {
   const warningsWith = (folder: string): readonly string[] => {
     const items = Array.from({ length: 100 }, (_, index) => ({ path: `${folder}/${index % 99}` }));
     return warningsOf({ volumes: [{ name: 'v', configMap: { name: 'x', items } }] });
@@ -100,13 +100,14 @@ it('long paths are compared with fewer others', () => {
   expect(warningsWith('a'.repeat(10_000))).toEqual([]);
 });
 
-it('an annotation that names an AppArmor profile becomes the field of its container', () => {
+it('copies an AppArmor annotation to the appArmorProfile of its container', () => {
   const key = 'container.apparmor.security.beta.kubernetes.io/a';
   const profileOf = (annotation: string, spec: JsonObject = {}) => {
     const heard: string[] = [];
     const pod = podOf(spec, { [key]: annotation });
     pods.prepareForCreate?.(pod, { ...contextOf(), warn: (text) => heard.push(text) });
-    const { containers } = pod['spec'] as { containers: JsonObject[] }; // as: made so above
+    // Safe because the Pod was built with containers.
+    const { containers } = pod['spec'] as { containers: JsonObject[] };
     return [containers[0]?.['securityContext'], heard];
   };
   const why = `metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`;
@@ -121,7 +122,7 @@ it('an annotation that names an AppArmor profile becomes the field of its contai
   expect(profileOf('unconfined', { os: { name: 'windows' } })).toEqual([undefined, []]);
 });
 
-it('a seccomp annotation has no effect where no field says the same', () => {
+it('warns about a seccomp annotation without the matching field', () => {
   const annotations = { 'seccomp.security.alpha.kubernetes.io/pod': 'runtime/default' };
   expect(warningsOf({}, annotations)).toHaveLength(1);
   const securityContext = { seccompProfile: { type: 'RuntimeDefault' } };
@@ -149,6 +150,6 @@ it.each<[JsonObject, JsonObject, string[]]>([
     { 'kubernetes.io/config.mirror': 'x' },
     ['[]: Forbidden: static pods do not support resource claims'],
   ],
-])('%j is refused', (spec, annotations, errors) => {
+])('rejects %j', (spec, annotations, errors) => {
   expect(createErrors(pods, podOf(spec, annotations))).toEqual(errors);
 });

@@ -1,4 +1,5 @@
-// What a Pod has as a whole: its QoS class, and the gaps in its own amounts. Each row is the answer of a real server.
+// Tests the QoS class and the defaults of Pod-level resources. The expected values come from
+// kube-apiserver.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { createErrors, created, objectOf, strategyOf } from './support.js';
@@ -21,21 +22,21 @@ const container = (
 const sidecar = (name: string, resources: JsonObject): JsonObject =>
   container(name, resources, { restartPolicy: 'Always' });
 
-/** Of containers that ask for this, and a Pod that does for itself. */
+/** Creates a Pod with these containers and Pod-level resources, and summarizes the result. */
 function made(containers: JsonObject[], resources?: JsonObject, initContainers: JsonObject[] = []) {
   const spec = { containers, initContainers, ...(resources && { resources }) };
   const pod = objectOf('Pod', 'p', { spec });
   const { spec: filled, status } = created(pods, pod);
   return {
-    class: (status as JsonObject)['qosClass'], // as: given at birth
-    resources: (filled as JsonObject)['resources'], // as: a pod's
+    class: (status as JsonObject)['qosClass'], // Safe because the status is set on create.
+    resources: (filled as JsonObject)['resources'], // Safe because a Pod has a spec.
     errors: createErrors(pods, pod),
   };
 }
 
 const all = { cpu: '1', memory: '1Gi' };
 
-it('amounts are counted in thousandths', () => {
+it('rounds quantities up to milli-units', () => {
   expect(made([container('a')], asking({ cpu: '1.0001' })).resources).toMatchObject({
     requests: { cpu: '1001m' },
   });
@@ -43,14 +44,26 @@ it('amounts are counted in thousandths', () => {
 
 describe('the QoS class of a Pod', () => {
   it.each<[string, string, JsonObject[]]>([
-    ['asks for nothing', 'BestEffort', [container('a')]],
-    ['asks for 0', 'BestEffort', [container('a', asking({ cpu: '0' }, { memory: '0' }))]],
-    ['asks for storage', 'BestEffort', [container('a', asking({ 'ephemeral-storage': '1Gi' }))]],
-    ['is limited', 'Guaranteed', [container('a', { limits: all })]],
-    ['has the same in other words', 'Guaranteed', [container('a', asking({ cpu: '1000m' }, all))]],
-    ['may have more', 'Burstable', [container('a', asking({ cpu: '500m' }, all))]],
-    ['is not alone', 'Burstable', [container('a', { limits: all }), container('b')]],
-    ['is limited in part', 'Burstable', [container('a', { limits: { cpu: '1' } })]],
+    ['has no requests', 'BestEffort', [container('a')]],
+    ['requests 0', 'BestEffort', [container('a', asking({ cpu: '0' }, { memory: '0' }))]],
+    [
+      'requests only storage',
+      'BestEffort',
+      [container('a', asking({ 'ephemeral-storage': '1Gi' }))],
+    ],
+    ['has limits', 'Guaranteed', [container('a', { limits: all })]],
+    [
+      'has requests equivalent to its limits',
+      'Guaranteed',
+      [container('a', asking({ cpu: '1000m' }, all))],
+    ],
+    ['has requests below its limits', 'Burstable', [container('a', asking({ cpu: '500m' }, all))]],
+    [
+      'has limits while another has none',
+      'Burstable',
+      [container('a', { limits: all }), container('b')],
+    ],
+    ['has only a CPU limit', 'Burstable', [container('a', { limits: { cpu: '1' } })]],
   ])('whose container %s is %s', (_what, expected, containers) => {
     expect(made(containers).class).toBe(expected);
   });
@@ -61,7 +74,7 @@ describe('the QoS class of a Pod', () => {
     expect(made([container('a')], undefined, [{ ...limited, name: 'i' }]).class).toBe('Burstable');
   });
 
-  it('is that of its own resources, if it has them, be they empty', () => {
+  it('comes from Pod-level resources when they are set, even if empty', () => {
     const containers = [container('a', asking({ cpu: '100m' }))];
     expect(made(containers, {})).toEqual({ class: 'BestEffort', resources: {}, errors: [] });
     expect(made(containers, { limits: { ...all } }).class).toBe('Burstable');
@@ -69,28 +82,28 @@ describe('the QoS class of a Pod', () => {
   });
 });
 
-describe('the resources of a Pod itself', () => {
+describe('Pod-level resources', () => {
   it.each<[string, JsonObject[], JsonObject, JsonObject]>([
     [
-      'request what its containers do',
+      'default requests to the sum of the containers',
       [container('a', asking({ cpu: '100m' })), container('b', asking({ cpu: '100m' }))],
       { limits: { ...all } },
       asking({ cpu: '200m', memory: '1Gi' }, all),
     ],
     [
-      'stay as they are without limits',
+      'are not defaulted without limits',
       [container('a', asking({ cpu: '100m', memory: '64Mi' }))],
       { requests: { cpu: '1' } },
       { requests: { cpu: '1' } },
     ],
     [
-      'limit huge pages as its containers do',
+      'default huge page limits from the containers',
       [container('a', asking({ cpu: '1' }, { [huge]: '4Mi' }))],
       { requests: { cpu: '2' } },
       asking({ cpu: '2', [huge]: '4Mi' }, { [huge]: '4Mi' }),
     ],
     [
-      'request all huge pages that they limit',
+      'default huge page requests to the limits',
       [container('a', asking({ cpu: '1' }, { [huge]: '4Mi' }))],
       { limits: { [huge]: '8Mi' } },
       asking({ cpu: '1', [huge]: '8Mi' }, { [huge]: '8Mi' }),
@@ -99,7 +112,7 @@ describe('the resources of a Pod itself', () => {
     expect(made(containers, resources)).toMatchObject({ resources: expected, errors: [] });
   });
 
-  it('request the most that runs at one time', () => {
+  it('default to the peak concurrent requests of the containers', () => {
     const one = asking({ cpu: '1' });
     const init = [
       sidecar('s', one),

@@ -1,4 +1,4 @@
-// One row a rule of a Pod: what is changed in a plain one, and the errors that come of it.
+// Pod validation cases: a title, the changes to a valid Pod, and the expected errors.
 import { type Change, labelRule } from './support.js';
 
 export const rows: [string, Change[], string[]][] = [
@@ -29,7 +29,7 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'no devices for users of its own',
+    'no volumeDevices when hostUsers is false',
     [
       ['spec.hostUsers', false],
       ['spec.volumes', [{ name: 'v', persistentVolumeClaim: { claimName: 'c' } }]],
@@ -38,7 +38,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.containers[0].volumeDevices: Forbidden: when `hostUsers` is false'],
   ],
   [
-    'no amounts of its own on Windows',
+    'no Pod-level resources on Windows',
     [
       ['spec.os', { name: 'windows' }],
       ['spec.resources', { limits: { cpu: '1' } }],
@@ -46,7 +46,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.resources: Forbidden: may not be set for a windows pod'],
   ],
   [
-    'files of variables that containers write',
+    'an existing volume for fileKeyRef',
     [
       [
         'spec.containers.0.env',
@@ -56,14 +56,14 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.containers[0].env[0].valueFrom.fileKeyRef.volumeName: Not found: "v"'],
   ],
   [
-    'labels of SELinux on files',
+    'a supported seLinuxChangePolicy',
     [['spec.securityContext', { seLinuxChangePolicy: 'MountOption' }]],
     [
       'spec.securityContext.seLinuxChangePolicy: Unsupported value: "MountOption": supported values: "Recursive"',
     ],
   ],
   [
-    'no new start for an init container that grows',
+    'no RestartContainer resize policy on an init container',
     [
       [
         'spec.initContainers',
@@ -81,12 +81,12 @@ export const rows: [string, Change[], string[]][] = [
   ],
   ['containers', [['spec.containers', []]], ['spec.containers: Required value']],
   [
-    'names once',
+    'unique container names',
     [['spec.initContainers', [{ name: 'nginx', image: 'a' }]]],
     ['spec.initContainers[0].name: Duplicate value: "nginx"'],
   ],
   [
-    'host ports once',
+    'unique host ports',
     [
       [
         'spec.containers.0.ports',
@@ -104,7 +104,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.containers[0].volumeMounts[0].name: Not found: "data"'],
   ],
   [
-    'mount paths once',
+    'unique mount paths',
     [
       ['spec.volumes', [{ name: 'a' }]],
       [
@@ -118,17 +118,17 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.containers[0].volumeMounts[1].mountPath: Invalid value: "/d": must be unique'],
   ],
   [
-    'one source a volume',
+    'one source per volume',
     [['spec.volumes', [{ name: 'a', emptyDir: {}, hostPath: { path: '/x' } }]]],
     ['spec.volumes[0].hostPath: Forbidden: may not specify more than 1 volume type'],
   ],
   [
-    'volume names once',
+    'unique volume names',
     [['spec.volumes', [{ name: 'a' }, { name: 'a' }]]],
     ['spec.volumes[1].name: Duplicate value: "a"'],
   ],
   [
-    'host paths without steps back',
+    'host paths without parent segments',
     [['spec.volumes', [{ name: 'a', hostPath: { path: '/a/../b' } }]]],
     [`spec.volumes[0].hostPath.path: Invalid value: "/a/../b": must not contain '..'`],
   ],
@@ -150,7 +150,7 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'whole extended resources',
+    'integer extended resources',
     [['spec.containers.0.resources', { limits: { 'example.com/gpu': '500m' } }]],
     [
       'spec.containers[0].resources.limits[example.com/gpu]: Invalid value: "500m": must be an integer',
@@ -158,12 +158,12 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'huge pages beside memory',
+    'CPU or memory with huge pages',
     [['spec.containers.0.resources', { limits: { 'hugepages-2Mi': '4Mi' } }]],
     ['spec.containers[0].resources: Forbidden: HugePages require cpu or memory'],
   ],
   [
-    'no negative amounts',
+    'non-negative quantities',
     [['spec.containers.0.resources', { requests: { memory: '-1' } }]],
     [
       'spec.containers[0].resources.requests[memory]: Invalid value: "-1": must be greater than or equal to 0',
@@ -175,12 +175,12 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.containers[0].livenessProbe: Required value: must specify a handler type'],
   ],
   [
-    'one success for liveness',
+    'a liveness successThreshold of 1',
     [['spec.containers.0.livenessProbe', { tcpSocket: { port: 80 }, successThreshold: 2 }]],
     ['spec.containers[0].livenessProbe.successThreshold: Invalid value: 2: must be 1'],
   ],
   [
-    'probes by known ports',
+    'valid probe port names',
     [['spec.containers.0.readinessProbe', { httpGet: { port: 'HTTP', path: '/' } }]],
     [
       'spec.containers[0].readinessProbe.httpGet.port: Invalid value: "HTTP": must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)',
@@ -212,7 +212,7 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'probes only where containers stay',
+    'no probes on non-sidecar init containers',
     [
       [
         'spec.initContainers',
@@ -224,33 +224,33 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'no ephemeral containers at first',
+    'no ephemeral containers on create',
     [['spec.ephemeralContainers', [{ name: 'debug', image: 'busybox' }]]],
     ['spec.ephemeralContainers: Forbidden: cannot be set on create'],
   ],
   [
-    'sane sysctls',
+    'valid sysctl names',
     [['spec.securityContext', { sysctls: [{ name: 'foo-', value: '1' }] }]],
     [
       'spec.securityContext.sysctls[0].name: Invalid value: "foo-": must have at most 253 characters and match regex ^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$',
     ],
   ],
   [
-    'user ids',
+    'a valid runAsUser',
     [['spec.containers.0.securityContext', { runAsUser: -1 }]],
     [
       'spec.containers[0].securityContext.runAsUser: Invalid value: -1: must be between 0 and 2147483647, inclusive',
     ],
   ],
   [
-    'one kind of escalation',
+    'allowPrivilegeEscalation when privileged',
     [['spec.containers.0.securityContext', { privileged: true, allowPrivilegeEscalation: false }]],
     [
       'spec.containers[0].securityContext: Invalid value: {"privileged":true,"allowPrivilegeEscalation":false}: cannot set `allowPrivilegeEscalation` to false and `privileged` to true',
     ],
   ],
   [
-    'tolerations that mean something',
+    'the Exists operator for an empty toleration key',
     [['spec.tolerations', [{ operator: 'Equal', value: 'a' }]]],
     [
       'spec.tolerations[0].operator: Invalid value: "Equal": operator must be Exists when `key` is empty, which means "match all values and all keys"',
@@ -303,7 +303,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.topologySpreadConstraints[0].maxSkew: Invalid value: 0: must be greater than zero'],
   ],
   [
-    'name servers of its own',
+    'dnsConfig when dnsPolicy is None',
     [['spec.dnsPolicy', 'None']],
     ['spec.dnsConfig: Required value: must provide `dnsConfig` when `dnsPolicy` is None'],
   ],
@@ -318,7 +318,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.activeDeadlineSeconds: Invalid value: 0: must be between 1 and 2147483647, inclusive'],
   ],
   [
-    'no gates once placed',
+    'no scheduling gates when nodeName is set',
     [
       ['spec.nodeName', 'node-1'],
       ['spec.schedulingGates', [{ name: 'g' }]],
@@ -326,7 +326,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.nodeName: Forbidden: cannot be set until all schedulingGates have been cleared'],
   ],
   [
-    'tokens only with an account',
+    'a ServiceAccount for projected tokens',
     [
       [
         'spec.volumes',
@@ -338,7 +338,7 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'paths laid side by side',
+    'unique projected paths',
     [
       [
         'spec.volumes',

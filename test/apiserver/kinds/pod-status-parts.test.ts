@@ -1,4 +1,5 @@
-// What the status of a Pod may name of its spec, in the words of a real kube-apiserver; and which claims its node may read.
+// Tests references from Pod status to the spec, with kube-apiserver's error messages, and which
+// ResourceClaims the node can read.
 import { expect, it } from '@jest/globals';
 import { referencesOf } from '../../../apiserver/kinds/core/pod/references.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -26,7 +27,7 @@ const allocated = (name: string, health = 'Healthy'): JsonObject => ({
 it.each<[string, JsonObject, string[]]>([
   ['a claim', { resourceClaimStatuses: [{ name: 'made', resourceClaimName: 'm' }] }, []],
   [
-    'another claim',
+    'an unknown claim',
     { resourceClaimStatuses: [{ name: 'x', resourceClaimName: 'm' }] },
     [
       'status.resourceClaimStatuses[0].name: Invalid value: "x": must match the name of an entry in `spec.resourceClaims`',
@@ -38,7 +39,7 @@ it.each<[string, JsonObject, string[]]>([
     [],
   ],
   [
-    'a claim for a resource that nobody asks for',
+    'a claim for an unrequested resource',
     {
       extendedResourceClaimStatus: {
         resourceClaimName: 'e',
@@ -49,10 +50,10 @@ it.each<[string, JsonObject, string[]]>([
       'status.extendedResourceClaimStatus.requestMappings[0].resourceName: Invalid value: "x.y/z": must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests',
     ],
   ],
-  ['the state of a resource', allocated(gpu), []],
-  ['the state of a claim', allocated('claim:own'), []],
+  ['the health of a resource', allocated(gpu), []],
+  ['the health of a claim', allocated('claim:own'), []],
   [
-    'an odd state of another resource',
+    'an invalid health for an unrequested resource',
     allocated('cpu', 'Fine'),
     [
       'status.containerStatuses[0].allocatedResourcesStatus[0].name: Invalid value: "cpu": must match one of the container\'s resource requests',
@@ -60,18 +61,19 @@ it.each<[string, JsonObject, string[]]>([
     ],
   ],
   [
-    'a node for a Pod that has one',
+    'a nominated node for a bound Pod',
     { nominatedNodeName: 'm' },
     [
       'status.nominatedNodeName: Forbidden: may not be set on pods that are already bound to a node',
     ],
   ],
-])('%s', (_what, status, expected) => {
-  const next = { ...pod, status: { ...(pod['status'] as JsonObject), ...status } }; // as: a Pod has one
+])('validates a status with %s', (_what, status, expected) => {
+  // Safe because a created Pod has a status.
+  const next = { ...pod, status: { ...(pod['status'] as JsonObject), ...status } };
   expect(lines(strategy.validateStatusUpdate?.(next, pod) ?? [])).toEqual(expected);
 });
 
-it('names a claim only where it was made for the Pod', () => {
+it('references a ResourceClaim from the status only if it was generated for the Pod', () => {
   const resourceClaimStatuses = ['made', 'own', 'x'].map((name) => ({
     name,
     resourceClaimName: `for-${name}`,

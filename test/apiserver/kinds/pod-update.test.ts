@@ -33,7 +33,7 @@ describe('an update of a Pod', () => {
     ).toEqual([]);
   });
 
-  it('may not change anything else, and says what would', () => {
+  it('may not change other fields, and the error includes a diff', () => {
     expect(
       updateErrors(pods, old, (pod) => {
         set(pod, 'spec.hostname', 'other');
@@ -71,7 +71,7 @@ describe('an update of a Pod', () => {
     ]);
   });
 
-  it('keeps status, and lets gates only go', () => {
+  it('may remove scheduling gates but not add them', () => {
     const gated = created(
       pods,
       objectOf('Pod', 'gated', {
@@ -97,7 +97,7 @@ describe('an update of a Pod', () => {
     ]);
   });
 
-  it('of status leaves the mark of a mirror pod', () => {
+  it('status may not change the mirror pod annotation', () => {
     const mirror = { ...old, metadata: { ...old.metadata, annotations: { [mark]: 'x' } } };
     const kept = `metadata.annotations[${mark}]: Forbidden: may not`;
     expect(lines(pods.validateStatusUpdate?.(old, mirror) ?? [])).toEqual([
@@ -108,7 +108,7 @@ describe('an update of a Pod', () => {
     ]);
   });
 
-  it('of status keeps the QoS class and ends of containers', () => {
+  it('status may not change the QoS class or revive a terminated container', () => {
     const done = cloneJson(old);
     set(done, 'spec.restartPolicy', 'Never');
     set(done, 'status.containerStatuses', [
@@ -131,7 +131,7 @@ describe('deleting a Pod', () => {
     return pods.graceSeconds?.(pod, asked);
   };
 
-  it('waits for the kubelet only where there is one', () => {
+  it('has a grace period only if it is bound to a node and has not finished', () => {
     expect(grace([])).toBe(0);
     expect(grace([], 60)).toBe(0);
     expect(grace([['spec.nodeName', 'n']])).toBe(30);
@@ -147,7 +147,7 @@ describe('deleting a Pod', () => {
 });
 
 describe('warnings for a Pod', () => {
-  it('name duplicates and odd names', () => {
+  it('cover duplicate variables, fractional bytes and names that are not DNS labels', () => {
     const pod = objectOf('Pod', 'a.b', {
       spec: {
         containers: [

@@ -5,7 +5,7 @@ import { rows } from './pod-rules.js';
 const pods = strategyOf('pods');
 
 describe('a new Pod needs', () => {
-  it('nothing more than a plain one has', () => {
+  it('only a named container with an image', () => {
     expect(createErrors(pods, nginxPod)).toEqual([]);
   });
 
@@ -13,7 +13,7 @@ describe('a new Pod needs', () => {
     expectErrors(pods, nginxPod, changes, errors);
   });
 
-  it('all of it: violations are reported together', () => {
+  it('all violations fixed, which are reported together', () => {
     expectErrors(
       pods,
       nginxPod,

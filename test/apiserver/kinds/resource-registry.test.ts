@@ -11,7 +11,7 @@ function custom(group: string, version: string, plural = 'widgets'): Resource {
   return { ...like!, group, version, plural, kind: 'Widget', isCustom: true };
 }
 
-describe('Catalog', () => {
+describe('resource registry', () => {
   it('finds a resource by its URL parts and by its kind', () => {
     const catalog = builtIn();
     expect(catalog.find('apps', 'v1', 'deployments')?.kind).toBe('Deployment');
@@ -37,7 +37,7 @@ describe('Catalog', () => {
     expect(versionsOf('x.io')).toEqual(['v1', 'v1beta1', 'v2alpha1']);
   });
 
-  it('counts a generation for each change and none for a removal of nothing', () => {
+  it('increments its generation on each change, but not on a no-op removal', () => {
     const catalog = builtIn();
     const before = catalog.generation;
     catalog.put([custom('x.io', 'v1'), custom('x.io', 'v2')]);
@@ -50,7 +50,7 @@ describe('Catalog', () => {
     expect(catalog.generation).toBe(before + 2);
   });
 
-  it('replaces a row with the same group, version and plural', () => {
+  it('replaces a resource with the same group, version and plural', () => {
     const catalog = builtIn();
     catalog.put([custom('x.io', 'v1')]);
     catalog.put([{ ...custom('x.io', 'v1'), kind: 'Gadget' }]);

@@ -1,4 +1,4 @@
-// What a Service that stops being balanced leaves behind, and which of its ports it may use for what.
+// Tests updates of LoadBalancer Services and deprecation warnings.
 import { expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { contextOf, lines, objectOf, set, strategyOf, updated } from './support.js';
@@ -20,14 +20,14 @@ const allocated = async (change: (service: KubeObject) => void): Promise<string[
   return lines((await services.allocate?.(next, balanced, contextOf(own))) ?? []);
 };
 
-it('a Service without a balancer has none in its status', () => {
+it('clears the load balancer status when the type changes to ClusterIP', () => {
   const next = updated(services, balanced, (service) => {
     set(service, 'spec.type', 'ClusterIP');
   });
   expect(next['status']).toEqual({ loadBalancer: {} });
 });
 
-it('traffic cannot go to the port for health checks', async () => {
+it('rejects a nodePort that equals healthCheckNodePort', async () => {
   const taken = (port: number): string[] => [
     `spec.ports[0].nodePort: Invalid value: ${port}: provided port is already allocated`,
   ];
@@ -39,7 +39,7 @@ it('traffic cannot go to the port for health checks', async () => {
   expect(await allocated(withPort(30_003))).toEqual([]);
 });
 
-it('a balancer says of its address how traffic arrives', () => {
+it('rejects an unknown ipMode in the load balancer status', () => {
   const next = updated(services, balanced, () => undefined);
   set(next, 'status.loadBalancer.ingress.0.ipMode', 'other');
   expect(lines(services.validateStatusUpdate?.(next, balanced) ?? [])).toEqual([
@@ -47,7 +47,7 @@ it('a balancer says of its address how traffic arrives', () => {
   ]);
 });
 
-it('who uses an old word of a Service or a CSIDriver is told', () => {
+it('warns about deprecated Service and CSIDriver settings', () => {
   const spec = { clusterIP: 'None', clusterIPs: ['None'], trafficDistribution: 'PreferClose' };
   expect(services.warnings?.(objectOf('Service', 'old', { spec }), undefined)).toEqual([
     'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"',

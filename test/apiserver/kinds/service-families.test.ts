@@ -1,4 +1,5 @@
-// Addresses and families of Services, on a cluster of one family and on one of two. All answers were a real kube-apiserver's, too.
+// Tests the cluster IPs and IP families of Services on single-stack and dual-stack clusters. The
+// expected values were verified against kube-apiserver.
 import { expect, it } from '@jest/globals';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Strategy } from '../../../apiserver/kinds/resource.js';
@@ -11,7 +12,7 @@ const two = createService({ serviceIpRanges: ['10.96.0.0/16', 'fd00::/112'], nod
 
 const web = { selector: { app: 'web' }, ports: [{ port: 80 }] };
 const headless = { ...web, clusterIP: 'None' };
-/** Others make its endpoints. */
+/** A headless Service without a selector. */
 const free = { ports: web.ports, clusterIP: 'None' };
 const single = { ipFamilyPolicy: 'SingleStack' };
 const prefers = { ipFamilyPolicy: 'PreferDualStack' };
@@ -34,7 +35,8 @@ async function take(strategy: Strategy, spec: JsonObject, change?: JsonObject): 
       errors = [...((await strategy.allocate?.(service, old, contextOf())) ?? [])];
   }
   if (errors.length > 0) return lines(errors).map((line) => line.replace('spec.', ''));
-  const { clusterIPs, ipFamilies, ipFamilyPolicy } = service['spec'] as JsonObject; // as: it was made above
+  // Safe because the Service was built with a spec.
+  const { clusterIPs, ipFamilies, ipFamilyPolicy } = service['spec'] as JsonObject;
   return [clusterIPs, ipFamilies, ipFamilyPolicy];
 }
 
@@ -50,45 +52,55 @@ const toRelease = (what: string): string =>
 
 it.each<[string, Strategy, JsonObject, unknown]>([
   [
-    'what it prefers, if there is only one',
+    'with PreferDualStack gets one family on a single-stack cluster',
     one,
     { ...web, ...prefers },
     [[v4], ['IPv4'], 'PreferDualStack'],
   ],
-  ['two without an address that are free', one, free, [['None'], families, 'RequireDualStack']],
   [
-    'the second after its own, if free',
+    'that is headless and selectorless gets both families',
+    one,
+    free,
+    [['None'], families, 'RequireDualStack'],
+  ],
+  [
+    'that is headless and selectorless gets the other family appended',
     one,
     { ...free, ipFamilies: ['IPv6'] },
     [['None'], swapped, 'RequireDualStack'],
   ],
   [
-    'one only, if free and content',
+    'that is headless, selectorless and SingleStack gets one family',
     one,
     { ...free, ...single },
     [['None'], ['IPv4'], 'SingleStack'],
   ],
   [
-    'that of its address',
+    'gets the family of its clusterIP',
     two,
     { ...web, clusterIP: 'fd00::5' },
     [['fd00::5'], ['IPv6'], 'SingleStack'],
   ],
   [
-    'those of its addresses',
+    'gets the families of its clusterIPs',
     two,
     { ...web, ...prefers, clusterIP: v4, clusterIPs: both },
     [both, families, 'PreferDualStack'],
   ],
-  ['one, if headless', two, headless, [['None'], ['IPv4'], 'SingleStack']],
   [
-    'no second by its name alone',
+    'that is headless with a selector gets one family',
+    two,
+    headless,
+    [['None'], ['IPv4'], 'SingleStack'],
+  ],
+  [
+    'needs a dual-stack policy for two families',
     two,
     { ...web, ipFamilies: families },
     [forSeveral('IP families')],
   ],
   [
-    'no second address alone',
+    'needs a dual-stack policy for two addresses',
     one,
     { ...web, clusterIP: v4, clusterIPs: both },
     [
@@ -97,7 +109,7 @@ it.each<[string, Strategy, JsonObject, unknown]>([
     ],
   ],
   [
-    'none that the cluster has not',
+    'cannot use a family that the cluster lacks',
     one,
     { ...web, ipFamilyPolicy: 'RequireDualStack', ipFamilies: ['IPv6'] },
     [
@@ -106,13 +118,13 @@ it.each<[string, Strategy, JsonObject, unknown]>([
     ],
   ],
   [
-    'two addresses at most',
+    'has at most two addresses',
     two,
     { ...web, clusterIP: v4, clusterIPs: [...both, '10.96.0.9'] },
     [`clusterIPs: Invalid value: ["${v4}","${v6}","10.96.0.9"]: may only hold up to 2 values`],
   ],
   [
-    'one address of each',
+    'has at most one address per family',
     two,
     { ...web, clusterIP: v4, clusterIPs: [v4, '10.96.0.9'], ipFamilies: families },
     [
@@ -120,7 +132,7 @@ it.each<[string, Strategy, JsonObject, unknown]>([
       'clusterIPs[1]: Invalid value: "10.96.0.9": expected an IPv6 value as indicated by `ipFamilies[1]`',
     ],
   ],
-])('a new Service has, of families, %s', async (_what, cluster, spec, expected) => {
+])('a new Service %s', async (_what, cluster, spec, expected) => {
   expect(await take(cluster, spec)).toEqual(expected);
 });
 
@@ -131,25 +143,35 @@ const fixed = 'may not change once set';
 
 it.each<[string, JsonObject, JsonObject, unknown]>([
   ['gets a second address', web, prefers, kept],
-  ['keeps two that are left out', dual, absent, kept],
-  ['keeps two for a client that knows one', dual, { clusterIPs: [] }, kept],
-  ['gives the second up by its policy', dual, single, [[v4], ['IPv4'], 'SingleStack']],
+  ['keeps both addresses when they are omitted', dual, absent, kept],
+  ['keeps both addresses when only clusterIP is sent', dual, { clusterIPs: [] }, kept],
+  ['releases the second address with SingleStack', dual, single, [[v4], ['IPv4'], 'SingleStack']],
   [
-    'gives it up with all left out',
+    'releases the second address when all are omitted',
     dual,
     { ...absent, ...single },
     [[v4], ['IPv4'], 'SingleStack'],
   ],
   [
-    'gives it up with one list as it was',
+    'releases the second address when ipFamilies is unchanged',
     dual,
     { clusterIPs: [v4], ...single },
     [[v4], ['IPv4'], 'SingleStack'],
   ],
-  ['does not lose an address by chance', dual, { clusterIPs: [v4] }, [toRelease('cluster IP')]],
-  ['does not lose a family by chance', dual, { ipFamilies: ['IPv4'] }, [toRelease('IP family')]],
   [
-    'follows clusterIP',
+    'needs SingleStack to release an address',
+    dual,
+    { clusterIPs: [v4] },
+    [toRelease('cluster IP')],
+  ],
+  [
+    'needs SingleStack to release a family',
+    dual,
+    { ipFamilies: ['IPv4'] },
+    [toRelease('IP family')],
+  ],
+  [
+    'cannot change its clusterIP',
     web,
     { clusterIP: '10.96.0.9' },
     [`clusterIPs[0]: Invalid value: ["10.96.0.9"]: ${fixed}`],
@@ -185,7 +207,7 @@ it.each<[string, JsonObject, JsonObject, unknown]>([
   expect(await take(two, spec, change)).toEqual(expected);
 });
 
-it('keeps what it has where the cluster has lost a range since', async () => {
+it('an update keeps both cluster IPs after the cluster becomes single-stack', async () => {
   const service = created(two, objectOf('Service', 'web', { spec: dual }));
   await two.allocate?.(service, undefined, contextOf());
   const next = updated(one, service, () => undefined);

@@ -1,7 +1,11 @@
-// The ranges that Services take their addresses and ports from.
+// Tests the ranges from which cluster IPs and node ports are allocated.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { AddressRange, FreePorts, PortRange } from '../../../apiserver/kinds/core/service/allocator-ranges.js';
+import {
+  AddressRange,
+  FreePorts,
+  PortRange,
+} from '../../../apiserver/kinds/core/service/allocator-ranges.js';
 
 class LookedAt extends Set<string> {
   looks = 0;
@@ -19,7 +23,7 @@ describe('ranges', () => {
     ['fd00::/122', 63],
   ]);
 
-  it('give every address once, and none that is not theirs', () => {
+  it('allocate every address exactly once and none outside the range', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...sizes.keys()),
@@ -41,13 +45,13 @@ describe('ranges', () => {
     );
   });
 
-  it('leave the lower part to those who choose by hand', () => {
+  it('reserve the lower band for static allocation', () => {
     expect(new AddressRange('10.96.0.0/12').pick(new Set(), () => 0)).toBe('10.96.1.1');
     expect(new PortRange(30000, 32767).pick(new FreePorts(new Set()), () => 0)).toBe(30086);
     expect(new PortRange(30000, 30010).pick(new FreePorts(new Set()), () => 0)).toBe(30000);
   });
 
-  it('give every port once, and look at each taken one once, however full they are', () => {
+  it('allocate every port once with a linear number of lookups', () => {
     const taken = new LookedAt();
     const free = new FreePorts(taken);
     const range = new PortRange(20_000, 40_000);

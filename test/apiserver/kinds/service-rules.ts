@@ -1,4 +1,4 @@
-// One row a rule of a Service: what is changed in a plain one, and the errors that come of it.
+// Service validation cases: a title, the changes to a valid Service, and the expected errors.
 import type { Change } from './support.js';
 
 export const rows: [string, Change[], string[]][] = [
@@ -17,7 +17,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.ports[0].name: Required value'],
   ],
   [
-    'each port once',
+    'unique ports',
     [
       [
         'spec.ports',
@@ -33,7 +33,7 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'node ports only where they work',
+    'no nodePort for type ClusterIP',
     [['spec.ports.0.nodePort', 30000]],
     ["spec.ports[0].nodePort: Forbidden: may not be used when `type` is 'ClusterIP'"],
   ],
@@ -46,14 +46,14 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'an address to be one',
+    'a valid clusterIP',
     [['spec.clusterIP', 'abc']],
     [
       'spec.clusterIPs[0]: Invalid value: "abc": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)',
     ],
   ],
   [
-    'the first of its addresses',
+    'clusterIPs to start with clusterIP',
     [
       ['spec.clusterIP', '10.96.0.1'],
       ['spec.clusterIPs', ['10.96.0.2']],
@@ -61,7 +61,7 @@ export const rows: [string, Change[], string[]][] = [
     ['spec.clusterIPs: Invalid value: ["10.96.0.2"]: first value must match `clusterIP`'],
   ],
   [
-    'None alone',
+    'None to be the only cluster IP',
     [
       ['spec.clusterIP', 'None'],
       ['spec.clusterIPs', ['None', '10.96.0.2']],
@@ -79,7 +79,7 @@ export const rows: [string, Change[], string[]][] = [
     [`spec.clusterIPs[0]: Invalid value: "None": may not be set to 'None' for NodePort services`],
   ],
   [
-    'no address when external',
+    'no cluster IP for type ExternalName',
     [
       ['spec.type', 'ExternalName'],
       ['spec.clusterIP', '10.96.0.3'],
@@ -90,7 +90,7 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'a sane affinity',
+    'a session affinity timeout in range',
     [
       ['spec.sessionAffinity', 'ClientIP'],
       ['spec.sessionAffinityConfig', { clientIP: { timeoutSeconds: 100000 } }],
@@ -100,31 +100,31 @@ export const rows: [string, Change[], string[]][] = [
     ],
   ],
   [
-    'external addresses of other hosts',
+    'non-loopback externalIPs',
     [['spec.externalIPs', ['127.0.0.1']]],
     [
       'spec.externalIPs[0]: Invalid value: "127.0.0.1": may not be in the loopback range (127.0.0.0/8, ::1/128)',
     ],
   ],
   [
-    'source ranges only for balancers',
+    'type LoadBalancer for source ranges',
     [['spec.loadBalancerSourceRanges', ['10.0.0.0/8']]],
     ["spec.LoadBalancerSourceRanges: Forbidden: may only be used when `type` is 'LoadBalancer'"],
   ],
   [
-    'no balancer class elsewhere',
+    'type LoadBalancer for loadBalancerClass',
     [['spec.loadBalancerClass', 'a/b']],
     ["spec.loadBalancerClass: Forbidden: may only be used when `type` is 'LoadBalancer'"],
   ],
   [
-    'no outside policy inside',
+    'external access for externalTrafficPolicy',
     [['spec.externalTrafficPolicy', 'Local']],
     [
       'spec.externalTrafficPolicy: Invalid value: "Local": may only be set for externally-accessible services',
     ],
   ],
   [
-    'a known distribution',
+    'a supported trafficDistribution',
     [['spec.trafficDistribution', 'Far']],
     [
       'spec.trafficDistribution: Unsupported value: "Far": supported values: "PreferClose", "PreferSameZone", "PreferSameNode"',

@@ -1,4 +1,4 @@
-// Services: their defaults, addresses and ports, and what an update may do to them.
+// Tests Service defaults, cluster IP and node port allocation, and updates.
 import { describe, expect, it } from '@jest/globals';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { Json, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -110,7 +110,7 @@ describe('a new Service', () => {
     ]);
   });
 
-  it('keeps an address it names, in its canonical range', async () => {
+  it('keeps a requested cluster IP that is free and in range', async () => {
     const named = withSpec([['spec.clusterIP', '10.96.0.12']]);
     expect((await allocated(named)).service).toHaveProperty('spec.clusterIPs', ['10.96.0.12']);
     expect((await allocated(named, { [ips]: ['10.96.0.12'] })).errors).toEqual([
@@ -170,7 +170,7 @@ describe('a new Service', () => {
     });
   });
 
-  it('without ports to give ends in an internal error, not in a collision', async () => {
+  it('fails with an internal error when a range is full', async () => {
     const tiny = createService({
       serviceIpRanges: ['10.0.0.0/30'],
       nodePortRange: [30000, 30000],
@@ -242,7 +242,7 @@ describe('a Service needs', () => {
     expectErrors(services, web, changes, errors);
   });
 
-  it('its affinity config only with affinity, which has a default time', () => {
+  it('sessionAffinityConfig only with ClientIP affinity, which has a default timeout', () => {
     const sticky = created(services, withSpec([['spec.sessionAffinity', 'ClientIP']]));
     expect(sticky).toHaveProperty('spec.sessionAffinityConfig.clientIP.timeoutSeconds', 10800);
     expect(
@@ -254,7 +254,7 @@ describe('a Service needs', () => {
 });
 
 describe('an update of a Service', () => {
-  it('keeps the address of a client that leaves it out', async () => {
+  it('keeps the cluster IP when it is omitted', async () => {
     const { service } = await allocated(web);
     const { service: next, errors } = await changed(service, [
       ['spec.clusterIP', undefined],
@@ -265,7 +265,7 @@ describe('an update of a Service', () => {
     expect(next).toHaveProperty('spec.clusterIP', '10.96.1.1');
   });
 
-  it('keeps the families of a client that leaves all of that out, as a manifest does', async () => {
+  it('keeps the IP families and policy when they are omitted', async () => {
     const { service } = await allocated(web);
     const { service: next, errors } = await changed(service, [
       ['spec.clusterIP', undefined],
@@ -278,14 +278,14 @@ describe('an update of a Service', () => {
     expect(next).toHaveProperty('spec.ipFamilyPolicy', 'SingleStack');
   });
 
-  it('may not change it', async () => {
+  it('may not change the cluster IP', async () => {
     const { service } = await allocated(web);
     expect((await changed(service, [['spec.clusterIP', '10.96.9.9']])).errors).toContain(
       'spec.clusterIPs[0]: Invalid value: ["10.96.9.9"]: may not change once set',
     );
   });
 
-  it('to NodePort and back takes and gives its ports', async () => {
+  it('to NodePort and back allocates and releases node ports', async () => {
     const { service } = await allocated(web);
     const { service: node } = await changed(service, [['spec.type', 'NodePort']]);
     expect(node).toHaveProperty('spec.ports.0.nodePort', 30086);
@@ -300,7 +300,7 @@ describe('an update of a Service', () => {
     expect(services.claims?.(back).map((claim) => claim.key)).toEqual([`${ips}10.96.1.1`]);
   });
 
-  it('to ExternalName gives its address back', async () => {
+  it('to ExternalName releases the cluster IP', async () => {
     const { service } = await allocated(web);
     const { service: external, errors } = await changed(service, [
       ['spec.type', 'ExternalName'],
@@ -311,7 +311,7 @@ describe('an update of a Service', () => {
     expect(services.claims?.(external)).toEqual([]);
   });
 
-  it('of status needs a balancer and addresses', () => {
+  it('status needs type LoadBalancer and valid ingress IPs', () => {
     const status = (type: string, ingress: Json): string[] => {
       const service = created(services, withSpec([['spec.type', type]]));
       set(service, 'status.loadBalancer', { ingress });

@@ -1,4 +1,4 @@
-// What the strategies' tests share: objects as a client sends them, taken the way a request goes.
+// Helpers that run objects through a strategy in the same order as a request does.
 import { expect } from '@jest/globals';
 import type { FieldError } from '../../../apiserver/apimachinery/validation/field-error.js';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -6,7 +6,7 @@ import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachine
 import type { Strategy, AllocationContext } from '../../../apiserver/kinds/resource.js';
 import { kinds } from '../../support/kinds.js';
 
-/** Of a workload's pods. */
+/** A Pod template for workloads. */
 export const template: JsonObject = {
   metadata: { labels: { app: 'web' } },
   spec: { containers: [{ name: 'web', image: 'nginx:1.27' }] },
@@ -18,7 +18,7 @@ export function strategyOf(name: string): Strategy {
   return strategy;
 }
 
-/** A random source that gives these numbers in turn, then 0. */
+/** Builds an allocation context whose random source returns `numbers` in order, then 0. */
 export function contextOf(
   taken: Readonly<Record<string, readonly string[]>> = {},
   numbers: number[] = [],
@@ -47,7 +47,7 @@ export function objectOf(kind: string, name: string, rest: JsonObject = {}): Kub
   });
 }
 
-/** Defaults and preparation, as on POST. */
+/** Applies defaults and prepareForCreate, as a POST does. */
 export function created(strategy: Strategy, object: KubeObject): KubeObject {
   const next = cloneJson(object);
   strategy.applyDefaults?.(next);
@@ -60,7 +60,7 @@ export function createErrors(strategy: Strategy, object: KubeObject): string[] {
   return lines([...(strategy.validate?.(next) ?? []), ...(strategy.validateCreate?.(next) ?? [])]);
 }
 
-/** Errors of changing a created object. */
+/** Returns the validation errors for an update of a created object. */
 export function updateErrors(
   strategy: Strategy,
   old: KubeObject,
@@ -103,7 +103,7 @@ export function set(object: JsonObject, path: string, value: Json | undefined): 
 
 export type Change = readonly [path: string, value: Json | undefined];
 
-/** One row a rule: what is changed in a valid object, and the errors that must come, all and only those. */
+/** Applies the changes to a valid object and expects exactly these errors on create. */
 export function expectErrors(
   strategy: Strategy,
   valid: KubeObject,
@@ -122,11 +122,11 @@ export const nginxPod = objectOf('Pod', 'nginx', {
 export const labelRule =
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')";
 
-/** A valid object of a kind, and what its strategy refuses. */
+/** A valid object of a kind, with changes that its strategy must reject. */
 export interface Case {
   readonly strategy: string;
   readonly valid: KubeObject;
-  /** What defaults and preparation add. */
+  /** The fields that defaulting and prepareForCreate add. */
   readonly becomes?: JsonObject;
   readonly refused: readonly (readonly [Change[], string[]])[];
   readonly fixed?: readonly (readonly [path: string, value: Json, error: string])[];

@@ -1,4 +1,4 @@
-// Warnings of what is legal and has no effect, or another one than it seems: the words of a real kube-apiserver.
+// Checks warnings about valid but ineffective or surprising fields against kube-apiserver.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { created, objectOf, strategyOf } from './support.js';
@@ -20,10 +20,10 @@ const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
 const none = 'labelSelector: a null labelSelector results in matching no pod';
 
-describe('a Pod is warned of', () => {
+describe('a Pod gets warnings', () => {
   it.each<[string, JsonObject, string[]]>([
     [
-      'a spread over no Pods',
+      'a topology spread constraint without a selector',
       { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: zone }] },
       [
         `topologySpreadConstraints[0].topologyKey: ${renamed}`,
@@ -31,7 +31,7 @@ describe('a Pod is warned of', () => {
       ],
     ],
     [
-      'neighbours that match no Pods',
+      'Pod affinity terms without a selector',
       {
         affinity: {
           podAffinity: { [needed]: [{ topologyKey: 'a' }] },
@@ -44,7 +44,7 @@ describe('a Pod is warned of', () => {
       ],
     ],
     [
-      'old names of labels of nodes',
+      'deprecated node labels',
       {
         affinity: {
           nodeAffinity: {
@@ -59,7 +59,7 @@ describe('a Pod is warned of', () => {
       ],
     ],
     [
-      'names said twice, and none',
+      'duplicate and empty names',
       {
         hostAliases: [{ ip: '1.2.3.4' }, { ip: '1.2.3.4' }],
         imagePullSecrets: [{ name: 'a' }, { name: 'a' }, { name: '' }],
@@ -80,7 +80,7 @@ describe('a Pod is warned of', () => {
       ],
     ],
     [
-      'ports of one name',
+      'duplicate port names',
       {
         containers: [
           listening('a', { name: 'http' }),
@@ -92,19 +92,19 @@ describe('a Pod is warned of', () => {
       ],
     ],
     [
-      'a port of the node with and without an address',
+      'a hostPort with and without hostIP',
       { containers: [listening('a', { hostPort: 9 }, { hostPort: 9, hostIP: '1.1.1.1' })] },
       [
         'containers[0].ports[1]: dangerously ambiguous port definition with spec.containers[0].ports[0]',
       ],
     ],
-  ])('%s', (_what, spec, warnings) => {
+  ])('for %s', (_what, spec, warnings) => {
     expect(warningsOf('pods', 'Pod', { containers: [main], ...spec })).toEqual(
       warnings.map((text) => `spec.${text}`),
     );
   });
 
-  it('a hundred things at most', () => {
+  it('up to a limit of 100', () => {
     const ports = Array.from({ length: 200 }, () => ({}));
     const spec = { containers: [listening('a', ...ports)] };
     expect(warningsOf('pods', 'Pod', spec)).toHaveLength(100);
@@ -133,6 +133,6 @@ it.each<[JsonObject, string[]]>([
       'spec.SessionAffinity is ignored for headless services',
     ],
   ],
-])('a Service like %j is warned', (spec, warnings) => {
+])('a Service with %j gets warnings', (spec, warnings) => {
   expect(warningsOf('services', 'Service', { ports: [{ port: 80 }], ...spec })).toEqual(warnings);
 });

@@ -1,4 +1,4 @@
-// Deployments and the other workloads but Jobs: defaults, rules, and what may change.
+// Tests defaults, validation and updates of Deployments and other workloads, except Jobs.
 import { describe, expect, it } from '@jest/globals';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -69,29 +69,29 @@ describe('a Deployment', () => {
       ],
     ],
     [
-      'a selector of something',
+      'a non-empty selector',
       [['spec.selector', {}]],
       ['spec.selector: Invalid value: {}: empty selector is invalid for deployment'],
     ],
     [
-      'a selector of its own pods',
+      'a selector that matches its template',
       [['spec.selector', { matchLabels: { app: 'other' } }]],
       [
         'spec.template.metadata.labels: Invalid value: {"app":"web"}: `selector` does not match template `labels`',
       ],
     ],
     [
-      'pods that run for ever',
+      'restartPolicy Always',
       [['spec.template.spec.restartPolicy', 'Never']],
       ['spec.template.spec.restartPolicy: Unsupported value: "Never": supported values: "Always"'],
     ],
     [
-      'replicas that can be',
+      'non-negative replicas',
       [['spec.replicas', -1]],
       ['spec.replicas: Invalid value: -1: must be greater than or equal to 0'],
     ],
     [
-      'room to move',
+      'a non-zero maxSurge or maxUnavailable',
       [['spec.strategy', { rollingUpdate: { maxUnavailable: 0, maxSurge: '0%' } }]],
       [
         'spec.strategy.rollingUpdate.maxUnavailable: Invalid value: 0: may not be 0 when `maxSurge` is 0',
@@ -106,7 +106,7 @@ describe('a Deployment', () => {
       ],
     ],
     [
-      'one strategy',
+      'no rollingUpdate with the Recreate strategy',
       [['spec.strategy', { type: 'Recreate', rollingUpdate: {} }]],
       [
         "spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'",
@@ -118,7 +118,7 @@ describe('a Deployment', () => {
       ['spec.progressDeadlineSeconds: Invalid value: 600: must be greater than minReadySeconds'],
     ],
     [
-      'sound pods',
+      'a valid Pod template',
       [['spec.template.spec.containers.0.image', '']],
       ['spec.template.spec.containers[0].image: Required value'],
     ],
@@ -127,7 +127,7 @@ describe('a Deployment', () => {
     expectErrors(deployments, deployment, changes, errors);
   });
 
-  it('keeps its selector', () => {
+  it('has an immutable selector', () => {
     const old = created(deployments, deployment);
     expect(
       updateErrors(deployments, old, (next) => {
@@ -139,7 +139,7 @@ describe('a Deployment', () => {
     ]);
   });
 
-  it('counts consistently in status', () => {
+  it('needs consistent replica counts in its status', () => {
     const old = created(deployments, deployment);
     const next = cloneJson(old);
     set(next, 'status', { replicas: 1, readyReplicas: 2 });
@@ -148,7 +148,7 @@ describe('a Deployment', () => {
     ]);
   });
 
-  it('counts collisions upwards, from where it began to count', () => {
+  it('rejects a negative or decreasing collisionCount', () => {
     const counting = (collisionCount?: number): KubeObject => {
       const object = created(deployments, deployment);
       if (collisionCount !== undefined) object['status'] = { collisionCount };
@@ -170,7 +170,7 @@ describe('other workloads', () => {
     ['statefulsets.apps', 'StatefulSet'],
     ['daemonsets.apps', 'DaemonSet'],
     ['replicationcontrollers', 'ReplicationController'],
-  ])('%s are fine with selector and template', (name, kind) => {
+  ])('%s are valid with a selector and a template', (name, kind) => {
     const selector = kind === 'ReplicationController' ? { app: 'web' } : spec.selector;
     const object = objectOf(kind, 'web', { spec: { selector, template } });
     const first = created(strategyOf(name), object);
@@ -195,7 +195,7 @@ describe('other workloads', () => {
     ]);
   });
 
-  it("a StatefulSet's pods may mount its claims, and no other volumes that are not there", () => {
+  it('a StatefulSet can mount its volumeClaimTemplates but not unknown volumes', () => {
     const claim = {
       metadata: { name: 'data' },
       spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
@@ -225,7 +225,7 @@ describe('other workloads', () => {
     ]);
   });
 
-  it('a StatefulSet changes only what it may', () => {
+  it('a StatefulSet gets defaults and allows updates only to mutable fields', () => {
     const sets = strategyOf('statefulsets.apps');
     const set1 = created(
       sets,
@@ -252,7 +252,7 @@ describe('other workloads', () => {
     ]);
   });
 
-  it('a DaemonSet moves one way at a time', () => {
+  it('a DaemonSet cannot set both maxSurge and maxUnavailable', () => {
     const object = objectOf('DaemonSet', 'agent', { spec });
     expect(created(strategyOf('daemonsets.apps'), object)).toMatchObject({
       spec: {
@@ -278,7 +278,7 @@ describe('other workloads', () => {
     );
   });
 
-  it('a ControllerRevision keeps its data', () => {
+  it('a ControllerRevision needs data, which is immutable', () => {
     const revisions = strategyOf('controllerrevisions.apps');
     const revision = objectOf('ControllerRevision', 'a', { revision: 1, data: { a: 1 } });
     expect(createErrors(revisions, revision)).toEqual([]);

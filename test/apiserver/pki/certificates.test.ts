@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-// Node 20 leaves the module half made, for all that come later, when toLegacyObject() is what loads it.
+// On Node 20, the module stays partly initialized for later importers if toLegacyObject() loads it
+// first.
 import 'node:tls';
 import { describe, expect, it } from '@jest/globals';
 import {
@@ -14,14 +15,14 @@ const validity = { notBeforeMs: nowMs, notAfterMs: nowMs + 365 * dayMs };
 const authority = createAuthority('test-ca', validity);
 
 describe('certificates', () => {
-  it('an authority is self-signed and marked as one', () => {
+  it('a CA certificate is self-signed and has the CA flag', () => {
     const certificate = new X509Certificate(authority.certificate);
     expect(certificate.ca).toBe(true);
     expect(certificate.verify(certificate.publicKey)).toBe(true);
     expect(certificate.subject).toBe('CN=test-ca');
   });
 
-  it('a server certificate names every host and address, and its authority signed it', () => {
+  it('a server certificate has a SAN for every host and IP and is signed by the CA', () => {
     const hosts = ['kubernetes.default.svc', 'localhost', '127.0.0.1', '::1', 'fd00::10.0.0.1'];
     const pair = createServerCertificate(authority, 'test-ca', 'server', hosts, validity);
     const certificate = new X509Certificate(pair.certificate);
@@ -35,7 +36,7 @@ describe('certificates', () => {
       expect(certificate.checkIP(address)).toBeDefined();
     }
     expect(certificate.checkIP('10.0.0.1')).toBeUndefined();
-    // The key usage Node knows as TLS web server authentication.
+    // This is the OID for TLS web server authentication.
     expect(certificate.keyUsage).toEqual(['1.3.6.1.5.5.7.3.1']);
   });
 
@@ -50,7 +51,7 @@ describe('certificates', () => {
     expect(certificate.keyUsage).toEqual(['1.3.6.1.5.5.7.3.2']);
   });
 
-  it('times past 2049 are written in the long form', () => {
+  it('times after 2049 are encoded as GeneralizedTime', () => {
     const late = { notBeforeMs: nowMs, notAfterMs: Date.parse('2061-05-06T07:08:09Z') };
     const { validFrom, validTo } = new X509Certificate(createAuthority('x', late).certificate);
     expect(Date.parse(validFrom)).toBe(nowMs);

@@ -16,7 +16,7 @@ beforeEach(async () => {
 afterEach(() => rm(join(directory, '..'), { recursive: true, force: true }));
 
 describe('the certificates of a data dir', () => {
-  it('are made once and then used again', async () => {
+  it('are generated once and then reused', async () => {
     const first = await openPki({ directory, keep: true, hosts, nowMs });
     const second = await openPki({ directory, keep: true, hosts, nowMs: nowMs + dayMs });
     expect(second).toEqual(first);
@@ -29,7 +29,7 @@ describe('the certificates of a data dir', () => {
     }
   });
 
-  it('are made again near expiry, under the same authority', async () => {
+  it('are renewed near expiry under the same CA', async () => {
     const first = await openPki({ directory, keep: true, hosts, nowMs });
     const later = await openPki({ directory, keep: true, hosts, nowMs: nowMs + 340 * dayMs });
     expect(later.authority).toBe(first.authority);
@@ -37,7 +37,7 @@ describe('the certificates of a data dir', () => {
     expect(later.admin.certificate).not.toBe(first.admin.certificate);
   });
 
-  it('get a new serving certificate when the server has a new name; the admin keeps hers', async () => {
+  it('get a new serving certificate for a new host, and keep the admin certificate', async () => {
     const first = await openPki({ directory, keep: true, hosts, nowMs });
     const more = [...hosts, '192.0.2.7'];
     const second = await openPki({ directory, keep: true, hosts: more, nowMs });
@@ -45,7 +45,7 @@ describe('the certificates of a data dir', () => {
     expect(second.admin).toEqual(first.admin);
   });
 
-  it('of a server in memory are not kept, but found ones are used', async () => {
+  it('are not written by an in-memory server, but existing ones are used', async () => {
     await openPki({ directory, keep: false, hosts, nowMs });
     await expect(readdir(directory)).rejects.toThrow('ENOENT');
     const kept = await openPki({ directory, keep: true, hosts, nowMs });
@@ -53,7 +53,7 @@ describe('the certificates of a data dir', () => {
   });
 });
 
-describe('the hosts of a serving certificate', () => {
+describe('the SANs of a serving certificate', () => {
   it('are the Service names, the machine, loopback, the bind address and the first service addresses', () => {
     expect(servingHosts('192.0.2.7', ['10.96.0.0/16', 'fd00:1::/112'], 'Desk')).toEqual([
       'kubernetes',
@@ -70,13 +70,13 @@ describe('the hosts of a serving certificate', () => {
     ]);
   });
 
-  it('are all addresses of the machine where it listens on all of them', () => {
+  it('include all local addresses when the server binds to 0.0.0.0', () => {
     const hosts = servingHosts('0.0.0.0', [], 'x', () => ['192.0.2.7', '2001:db8::7']);
     expect(hosts.slice(-2)).toEqual(['192.0.2.7', '2001:db8::7']);
     expect(hosts).not.toContain('0.0.0.0');
   });
 
-  it('need an address', () => {
+  it('get no service address from an invalid CIDR', () => {
     expect(firstAddress('not an address')).toBeUndefined();
   });
 });

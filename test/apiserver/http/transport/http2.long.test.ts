@@ -1,4 +1,4 @@
-// HTTP/2 on the API's port: the same answers as over HTTP/1.1, hundreds of watches on one connection, and clients that misbehave.
+// Tests HTTP/2 on the API port: parity with HTTP/1.1, multiplexed watches and misbehaving clients.
 import assert from 'node:assert/strict';
 import { once, type EventEmitter } from 'node:events';
 import { constants } from 'node:http2';
@@ -26,7 +26,7 @@ afterEach(() => {
 
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
-/** RFC 9113 §4.1 */
+/** Encodes an HTTP/2 frame (RFC 9113 §4.1). */
 function frame(type: number, flags: number, stream: number, payload = Buffer.alloc(0)): Buffer {
   const head = Buffer.alloc(9);
   head.writeUIntBE(payload.length, 0, 3);
@@ -36,7 +36,7 @@ function frame(type: number, flags: number, stream: number, payload = Buffer.all
   return Buffer.concat([head, payload]);
 }
 
-/** Not events.once, which fails with the error that comes before. */
+/** Waits for the close event. events.once would reject on the error that precedes it. */
 const closed = (connection: EventEmitter): Promise<void> =>
   new Promise((resolve) => {
     connection.once('close', resolve);
@@ -61,14 +61,14 @@ describe('over HTTP/2', () => {
     expect((await client.ask(path)).json).toMatchObject({ kind: 'Status', code: 404 });
   });
 
-  it('pages outside the resources are answered, too', async () => {
+  it('non-resource paths are served', async () => {
     for (const path of ['/healthz', '/version', '/metrics', '/openapi/v3', '/apis/apps/v1']) {
       expect((await client.ask(path)).code).toBe(200);
     }
     expect((await client.ask('/')).json['paths']).toContain('/metrics');
   });
 
-  it('the certificate says who asks, and headers who is meant', async () => {
+  it('client certificates and impersonation headers work', async () => {
     const nobody = await Http2Client.connect(server, false);
     expect((await nobody.ask(configmaps)).code).toBe(403);
     nobody.close();
@@ -83,14 +83,14 @@ describe('over HTTP/2', () => {
     });
   });
 
-  it('a long list is the same, also compressed and in protobuf', async () => {
+  it('a long list matches HTTP/1.1, including gzip and protobuf', async () => {
     const text = 'ä'.repeat(2_000);
     const names = Array.from({ length: 200 }, (_, i) => `long-${i}`);
     await Promise.all(names.map((name) => client.post(configmaps, configmap(name, { text }))));
-    // Controllers go on writing, and a list tells of when it is.
+    // Pin the revision, because controllers keep writing and a list includes its resourceVersion.
     const { metadata } = (await server.ask(configmaps)).json as {
       metadata: { resourceVersion: string };
-    }; // as: a list's
+    }; // Safe because the response is a list.
     const then = `${configmaps}?resourceVersionMatch=Exact&resourceVersion=${metadata.resourceVersion}`;
     const over1 = await server.ask(then);
     expect((await client.ask(then)).body.equals(over1.body)).toBe(true);
@@ -101,7 +101,7 @@ describe('over HTTP/2', () => {
     expect((await client.ask(then, { headers })).body.equals(protobuf.body)).toBe(true);
   });
 
-  it('a body that is too long is refused while it is sent', async () => {
+  it('an oversized body is rejected during the upload', async () => {
     const answer = await client.ask(configmaps, {
       method: 'POST',
       body: Buffer.alloc(4 * 1024 * 1024, ' '),
@@ -110,11 +110,12 @@ describe('over HTTP/2', () => {
     expect((await client.ask('/healthz')).code).toBe(200);
   });
 
-  it('a body that never ends is answered at its deadline, and no other request', async () => {
+  it('a stalled body times out without affecting other streams', async () => {
     const slow = client.session.request({ ':path': configmaps, ':method': 'POST' });
     slow.write('{');
     expect((await client.ask('/healthz')).code).toBe(200);
-    const [headers] = (await once(slow, 'response')) as [Record<string, unknown>]; // as: what it gives
+    // Safe because the response event emits the headers.
+    const [headers] = (await once(slow, 'response')) as [Record<string, unknown>];
     expect(headers[':status']).toBe(504);
     slow.resume();
     await once(slow, 'close');
@@ -135,8 +136,8 @@ describe('over HTTP/2', () => {
   });
 });
 
-describe('a client of HTTP/2', () => {
-  it('that does not read an answer loses it alone', async () => {
+describe('an HTTP/2 client', () => {
+  it('that does not read a response loses only that stream', async () => {
     const big = { text: 'x'.repeat(1_000_000) };
     for (const name of ['a', 'b', 'c']) await client.post(configmaps, configmap(name, big));
     const unread = client.begin(configmaps);
@@ -145,7 +146,7 @@ describe('a client of HTTP/2', () => {
     expect((await client.ask('/healthz')).code).toBe(200);
   });
 
-  it('that does not read a watch loses it alone', async () => {
+  it('that does not read a watch loses only that stream', async () => {
     await client.post(configmaps, configmap('grows'));
     const field = 'fieldSelector=metadata.name=grows';
     const [unread, read] = [1, 2].map(() => client.begin(`${configmaps}?watch=true&${field}`));
@@ -162,10 +163,10 @@ describe('a client of HTTP/2', () => {
     read.destroy();
   });
 
-  it('that resets all it asks for loses its connection, and nobody else', async () => {
+  it('that rapidly resets streams loses its connection, and others are unaffected', async () => {
     const hostile = await Http2Client.connect(server);
     const isGone = closed(hostile.session);
-    // nghttp2 lets 1,000 pass, then 33 a second.
+    // nghttp2 allows a burst of 1,000 resets, then 33 per second.
     for (let i = 0; i < 30 && !hostile.session.destroyed; i++) {
       const streams = Array.from({ length: 100 }, () => hostile.begin(configmaps));
       for (const stream of streams) stream.on('error', () => undefined);
@@ -187,7 +188,7 @@ describe('a client of HTTP/2', () => {
   it.each([
     ['pings', frame(6, 0, 0, Buffer.alloc(8))],
     ['settings', frame(4, 0, 0)],
-    ['parts of one header', frame(9, 0, 1), frame(1, 0, 1, Buffer.from([0x82]))],
+    ['CONTINUATION frames', frame(9, 0, 1), frame(1, 0, 1, Buffer.from([0x82]))],
   ])('that floods with %s loses its connection', async (_, part, first = Buffer.alloc(0)) => {
     const socket = connect({
       port: server.port,
@@ -209,8 +210,8 @@ describe('a client of HTTP/2', () => {
   });
 });
 
-describe('a server that stops', () => {
-  it('ends watches and says goodbye', async () => {
+describe('server shutdown', () => {
+  it('ends watches and sends GOAWAY', async () => {
     const stopping = await TestServer.start([withHttp2]);
     const last = await Http2Client.connect(stopping);
     const watch = last.begin(`${configmaps}?watch=true`);
@@ -225,7 +226,7 @@ describe('a server that stops', () => {
 });
 
 describe('HTTP/2', () => {
-  it('is not offered unless asked for', async () => {
+  it('is disabled by default', async () => {
     const plain = await TestServer.start();
     await expect(Http2Client.connect(plain)).rejects.toThrow();
     await plain.stop();

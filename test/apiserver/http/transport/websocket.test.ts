@@ -1,4 +1,4 @@
-// Watches over WebSocket, as fabric8's Java client asks for them.
+// Tests watches over WebSocket, which the fabric8 Java client uses.
 import { once } from 'node:events';
 import { Agent, request, type RequestOptions } from 'node:https';
 import type { IncomingMessage } from 'node:http';
@@ -30,9 +30,9 @@ function ask(
   return sent;
 }
 
-/** What the server says next: of a message that begins with `start`, the text. */
+/** Reads the next text frame and returns its payload. */
 async function messageOf(socket: Duplex): Promise<string> {
-  const [head] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  const [head] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
   expect(head.readUInt8(0)).toBe(0x81);
   return head.subarray(head.readUInt8(1) === 126 ? 4 : 2).toString();
 }
@@ -40,12 +40,12 @@ async function messageOf(socket: Duplex): Promise<string> {
 const masked = (opcode: number, text: string): Uint8Array =>
   Buffer.from([0x80 | opcode, 0x80 | text.length, 0, 0, 0, 0, ...Buffer.from(text)]);
 
-it('each event is a message', async () => {
+it('sends each event as one message', async () => {
   const cluster = await start();
   const [response, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [
     IncomingMessage,
     Duplex,
-  ]; // as: the event's arguments
+  ]; // Safe because the upgrade event has these arguments.
   // The example of RFC 6455 §1.3.
   expect(response.headers['sec-websocket-accept']).toBe('s3pPLMBiTxaQ9kYGzzhZRbK+xOo=');
   for (const size of [0, 1_000]) {
@@ -55,28 +55,28 @@ it('each event is a message', async () => {
     const { type, object: seen } = JSON.parse(await event) as {
       type: string;
       object: typeof object;
-    }; // as: a watch event
+    }; // Safe because the message is a watch event.
     expect([type, seen.data.text.length]).toEqual([size === 0 ? 'ADDED' : 'MODIFIED', size]);
   }
 
   socket.write(masked(1, 'nobody listens to this'));
   socket.write(masked(9, 'there?'));
-  const [pong] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  const [pong] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
   expect(pong.toString('latin1')).toBe('\x8a\x06there?');
 
   socket.write(masked(8, ''));
-  const [goodbye] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  const [goodbye] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
   expect(goodbye).toEqual(Buffer.of(0x88, 2, 0x03, 0xe8));
   await once(socket, 'end');
 });
 
 interface Frame {
-  /** The opcode, and whether the message ends with it. */
+  /** The first byte of the frame: FIN bit and opcode. */
   readonly first: number;
   readonly payload: Buffer;
 }
 
-/** Up to the last one of the first message. */
+/** Reads all frames of the first message. */
 async function framesOf(socket: Duplex): Promise<readonly Frame[]> {
   const frames: Frame[] = [];
   let held = Buffer.alloc(0);
@@ -93,7 +93,7 @@ async function framesOf(socket: Duplex): Promise<readonly Frame[]> {
   throw new Error('the message has no end');
 }
 
-/** Where a frame's payload begins and ends; undefined: not all of it is there. */
+/** Returns the start and end offsets of the payload, or undefined if the frame is incomplete. */
 function sizesOf(held: Buffer): readonly [number, number] | undefined {
   if (held.length < 10) return undefined;
   const short = held.readUInt8(1);
@@ -102,20 +102,22 @@ function sizesOf(held: Buffer): readonly [number, number] | undefined {
   return held.length < start + size ? undefined : [start, start + size];
 }
 
-it('a long event is one message, too', async () => {
+it('sends a long event as one fragmented message', async () => {
   const cluster = await start();
   const object = { ...configMap('a'), data: { text: 'x'.repeat(300_000) } };
   await cluster.client().create(object);
-  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex]; // as: the event's arguments
+  // Safe because the upgrade event has these arguments.
+  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex];
   const frames = await framesOf(socket);
   expect(frames.map(({ first }) => first)).toEqual([0x01, ...frames.slice(2).map(() => 0), 0x80]);
   const event = Buffer.concat(frames.map(({ payload }) => payload)).toString();
   expect(JSON.parse(event)).toMatchObject({ type: 'ADDED', object: { data: object.data } });
 });
 
-it('of pings that come at once the last is answered', async () => {
+it('responds only to the last ping of a burst', async () => {
   const cluster = await start();
-  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex]; // as: the event's arguments
+  // Safe because the upgrade event has these arguments.
+  const [, socket] = (await once(ask(cluster, watchPath), 'upgrade')) as [unknown, Duplex];
   const pings = Array.from({ length: 100 }, (_, i) => masked(9, String(i)));
   socket.write(Buffer.concat([...pings, masked(8, '')]));
   const heard: Buffer[] = [];
@@ -123,7 +125,7 @@ it('of pings that come at once the last is answered', async () => {
   expect(Buffer.concat(heard).toString('latin1')).toBe('\x8a\x0299\x88\x02\x03\xe8');
 });
 
-it('a page names its token among the protocols', async () => {
+it('accepts a bearer token in Sec-WebSocket-Protocol', async () => {
   const cluster = await start();
   const admin = cluster.client();
   const robot = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
@@ -146,17 +148,18 @@ it('a page names its token among the protocols', async () => {
   const [response, socket] = (await once(
     offering(`${named(status.token)}, k8s.io`),
     'upgrade',
-  )) as [IncomingMessage, Duplex]; // as: the event's arguments
+  )) as [IncomingMessage, Duplex]; // Safe because the upgrade event has these arguments.
   expect(response.headers['sec-websocket-protocol']).toBe('k8s.io');
   socket.destroy();
   for (const protocols of [named(status.token), `${named('guessed')}, k8s.io`]) {
-    const [refused] = (await once(offering(protocols), 'response')) as [IncomingMessage]; // as: the event's argument
+    // Safe because the response event emits an IncomingMessage.
+    const [refused] = (await once(offering(protocols), 'response')) as [IncomingMessage];
     refused.destroy();
     expect(refused.statusCode).toBe(401);
   }
 });
 
-it('what a client says too early is not answered in front of the head', async () => {
+it('sends the 101 response before replying to early frames', async () => {
   const { url, kubeconfig } = await start();
   const { hostname: host, port } = new URL(url);
   const credentials = credentialsOf(kubeconfig);
@@ -166,21 +169,22 @@ it('what a client says too early is not answered in front of the head', async ()
   );
   const request = [`GET ${watchPath} HTTP/1.1`, ...head, '', ''].join('\r\n');
   socket.write(Buffer.concat([Buffer.from(request), masked(9, 'there?')]));
-  const [answer] = (await once(socket, 'data')) as [Buffer]; // as: no encoding is set
+  const [answer] = (await once(socket, 'data')) as [Buffer]; // Safe because no encoding is set.
   expect(answer.toString('latin1')).toMatch(/^HTTP\/1\.1 101 /);
   socket.destroy();
 });
 
-it('whoever is refused, or asks for another protocol, gets an answer in HTTP', async () => {
+it('responds in plain HTTP to forbidden, cross-origin and non-WebSocket upgrade requests', async () => {
   const cluster = await start();
   const codeOf = async (path: string, options: RequestOptions): Promise<number | undefined> => {
-    const [response] = (await once(ask(cluster, path, options), 'response')) as [IncomingMessage]; // as: the event's argument
+    // Safe because the response event emits an IncomingMessage.
+    const [response] = (await once(ask(cluster, path, options), 'response')) as [IncomingMessage];
     response.destroy();
     return response.statusCode;
   };
   const stranger = credentialsOf(await cluster.addUser({ name: 'bob' }));
   expect(await codeOf(watchPath, stranger)).toBe(403);
-  // A page of somebody else could read a WebSocket, but not this.
+  // A cross-origin page could read a WebSocket, but not a plain HTTP response.
   for (const Origin of ['https://evil.example', cluster.url.replace('https:', 'http:')])
     expect(await codeOf(watchPath, { headers: { ...upgrade, Origin } })).toBe(200);
   expect(await codeOf('/api/v1/pods', {})).toBe(200);
@@ -193,14 +197,15 @@ it('whoever is refused, or asks for another protocol, gets an answer in HTTP', a
       ...{ method: 'POST', agent, headers: { ...headers, 'Content-Type': 'application/json' } },
       body: JSON.stringify(configMap(name)),
     });
-    const [response] = (await once(sent, 'response')) as [IncomingMessage]; // as: the event's argument
+    // Safe because the response event emits an IncomingMessage.
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
     response.resume();
     expect(response.statusCode).toBe(201);
   }
   agent.destroy();
 });
 
-it('who leaves before the answer, without credentials too, ends nothing but his connection', async () => {
+it('survives unauthenticated clients that disconnect before the response', async () => {
   const cluster = await start();
   const { port } = new URL(cluster.url);
   const lines = Object.entries(upgrade).map(([name, value]) => `${name}: ${value}\r\n`);

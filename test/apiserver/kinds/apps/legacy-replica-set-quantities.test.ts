@@ -1,4 +1,5 @@
-// A ReplicaSet has the template that its Deployment has from an earlier version: else the Deployment would make others without end.
+// A ReplicaSet must keep the template that its Deployment stored under an earlier version.
+// Otherwise the Deployment controller would create ReplicaSets endlessly.
 import { expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
@@ -24,7 +25,7 @@ const madeBy = (kind: string): KubeObject => {
 const path = 'spec.template.spec.containers.0';
 const claimPath = 'spec.template.spec.volumes.0.ephemeral.volumeClaimTemplate.spec';
 
-it('one of a Deployment', () => {
+it('a ReplicaSet owned by a Deployment keeps unrounded quantities and disabled fields', () => {
   const set = madeBy('Deployment');
   expect(set).toHaveProperty(`${path}.resources.requests`, { cpu: '62500u', memory: '1Gi' });
   expect(set).toHaveProperty(`${path}.lifecycle`, { stopSignal: 'SIGUSR1' });
@@ -35,7 +36,7 @@ it('one of a Deployment', () => {
   });
 });
 
-it('another one does not', () => {
+it('any other ReplicaSet has its quantities rounded and disabled fields dropped', () => {
   const set = madeBy('Other');
   expect(set).toHaveProperty(`${path}.resources.requests`, { cpu: '63m', memory: '1Gi' });
   expect(set).not.toHaveProperty(`${path}.lifecycle`);

@@ -1,4 +1,4 @@
-// Cells that put several fields together.
+// Tests table cells that combine several fields.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
@@ -18,14 +18,14 @@ describe('hosts of an Ingress', () => {
     [['a', '', 'b', 'c'], 'a,b,c'],
     [['a', 'b', 'c', 'd', 'e'], 'a,b,c + 2 more...'],
     [['a', '', 'b', 'c', ''], 'a,b,c + 2 more...'],
-  ])('of rules for %j are %s', (hosts, text) => {
+  ])('%j are shown as %s', (hosts, text) => {
     const rules = hosts.map((host) => ({ host }));
     expect(cellOf('ingresses', 'Hosts', { spec: { rules } })).toBe(text);
   });
 });
 
 describe('the kernel of a Node', () => {
-  it('is told with what it was built for', () => {
+  it('includes the architecture', () => {
     const kernelVersion = '6.8.0';
     const kernel = (nodeInfo: JsonObject): unknown =>
       cellOf('nodes', 'Kernel-Version', { status: { nodeInfo } });
@@ -36,7 +36,7 @@ describe('the kernel of a Node', () => {
 });
 
 describe('the status of a Job', () => {
-  it('says that its criteria are met until it is complete', () => {
+  it('is SuccessCriteriaMet until the Job is Complete', () => {
     const status = (...types: string[]): unknown => {
       const conditions = types.map((type) => ({ type, status: 'True' }));
       return cellOf('jobs', 'Status', { status: { conditions } });

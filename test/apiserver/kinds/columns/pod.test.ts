@@ -100,7 +100,7 @@ describe('pod columns', () => {
     ]);
   });
 
-  it('count no sidecar that has ended, but its restarts', () => {
+  it('exclude a terminated sidecar from Ready but count its restarts', () => {
     const initContainers = [{ name: 's', restartPolicy: 'Always' }, { name: 'i' }];
     const ended = { started: true, restartCount: 2, state: { terminated: { exitCode: 0 } } };
     const initContainerStatuses = [running('s', ended), running('i', { restartCount: 5 })];
@@ -122,7 +122,7 @@ describe('pod columns', () => {
     expect(pod({ reason: 'NodeLost' }, {}, going)[1]).toBe('Unknown');
   });
 
-  it('show gates, addresses and the reason of the whole pod', () => {
+  it('show gates, IPs and the Pod-level reason', () => {
     const gated = { conditions: [{ type: 'PodScheduled', reason: 'SchedulingGated' }] };
     expect(pod({ phase: 'Pending', ...gated })[1]).toBe('SchedulingGated');
     expect(pod({ phase: 'Failed', reason: 'Evicted' })[1]).toBe('Evicted');

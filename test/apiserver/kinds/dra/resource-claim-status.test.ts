@@ -1,4 +1,4 @@
-// What may stand in the status of a ResourceClaim.
+// Tests the validation of ResourceClaim status.
 import { expect, it } from '@jest/globals';
 import { cloneJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
@@ -37,7 +37,7 @@ const complaints = (path: string, value: Json): string[] => {
   return lines(claims.validateStatusUpdate?.(next, objectOf('ResourceClaim', 'c')) ?? []);
 };
 
-it('what schedulers and drivers write is taken', () => {
+it('accepts a status as schedulers and drivers write it', () => {
   expect(complaints('status.devices.0.data', { b: 2 })).toEqual([]);
 });
 
@@ -59,6 +59,6 @@ it.each<[path: string, value: Json, error: string]>([
   [`${first}.networkData.ips`, ['10.0.0.1'], 'must be a valid address in CIDR form'],
   [`${first}.networkData.interfaceName`, 'a'.repeat(257), 'may not be more than 256 bytes'],
   ['devices', [device, device], 'Duplicate value: "x.y/a/b/d"'],
-])('%s: %j', (path, value, error) => {
+])('rejects %s: %j', (path, value, error) => {
   expect(complaints(`status.${path}`, value).join('\n')).toContain(error);
 });
