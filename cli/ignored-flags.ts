@@ -3,7 +3,7 @@
 import type { Flag } from '../apiserver/flags/parser/parse.js';
 
 /** Defines an ignored flag. `value` is its placeholder in --help, or '' for a boolean flag. */
-export const unused = (value: string, help = 'Accepted but ignored.'): Flag<string> => ({
+export const unused = (value: string, help = 'Accepted and not used.'): Flag<string> => ({
   value,
   fallback: undefined,
   help,

@@ -94,7 +94,7 @@ const readyText = {
     (kubeconfigPath === undefined
       ? '\n'
       : ` kubeconfig ${kubeconfigPath}\n  export KUBECONFIG=${shellWord(kubeconfigPath)}\n`) +
-    (page === undefined ? '' : `  see inside: ${page}\n`),
+    (page === undefined ? '' : `  console: ${page}\n`),
   /** Test harnesses parse this line (docs/testing.md). Fields may be added but never removed. */
   json: ({ url, kubeconfigPath }: RunningServer, page?: string) =>
     `${JSON.stringify({ url, kubeconfig: kubeconfigPath, pid: process.pid, console: page })}\n`,

@@ -50,9 +50,9 @@ const withoutEffect: Readonly<Record<string, string>> = {
 };
 
 const unusedHelp: Readonly<Record<string, string>> = {
-  'wal-dir': 'Accepted but ignored. The WAL is always in --data-dir.',
-  'pre-vote': 'Accepted but ignored. Pre-vote is always enabled.',
-  cors: 'Accepted but ignored. Cross-origin pages cannot read responses.',
+  'wal-dir': 'Accepted and not used. The WAL is always in --data-dir.',
+  'pre-vote': 'Accepted and not used. Pre-vote is always enabled.',
+  cors: 'Accepted and not used. Cross-origin pages cannot read responses.',
 };
 
 /** Flags that are rejected, because a deployment that sets them depends on them. */

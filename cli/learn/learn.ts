@@ -141,7 +141,7 @@ const textFor = (link: string, forTerminal: ForTerminal, count: number): string 
   const { kubeconfig, clientPort } = forTerminal;
   const members = count === 1 ? 'One member runs' : `${count} members run`;
   return [
-    `${members} on this machine. See what they do:`,
+    `${members} on this machine. Open the console:`,
     `  ${link}`,
     'Then, in another terminal:',
     `  export KUBECONFIG=${kubeconfig} ETCDCTL_ENDPOINTS=http://127.0.0.1:${clientPort}`,

@@ -97,7 +97,7 @@ describe('the assets directory', () => {
   it('has a kubectl stub that reports an error if kubectl is not installed', async () => {
     expect(await withoutPath('bare', place)).toMatchObject({
       code: 127,
-      stderr: expect.stringContaining('this machine has none') as unknown,
+      stderr: expect.stringContaining('kubectl: not found') as unknown,
     });
   });
 

@@ -42,7 +42,7 @@ export const twoOfThree: Lesson = {
     },
     {
       before: 'Start both again.',
-      command: 'frontdesk learn mend',
+      command: 'frontdesk learn heal',
       order: { type: 'mend', member: 'all' },
       until: { type: 'member', state: 'runs', away: 0 },
       after: 'They are sent what they have missed.',

@@ -29,7 +29,7 @@ export const aLeaderDies: Lesson = {
     },
     {
       before: 'Start the dead one again.',
-      command: 'frontdesk learn mend',
+      command: 'frontdesk learn heal',
       order: { type: 'mend', member: 'all' },
       until: { type: 'member', state: 'runs', away: 0 },
       after:

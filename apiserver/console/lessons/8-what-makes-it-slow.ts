@@ -43,7 +43,7 @@ export const whatMakesItSlow: Lesson = {
     },
     {
       before: 'Make them fast again.',
-      command: 'frontdesk learn mend',
+      command: 'frontdesk learn heal',
       order: { type: 'mend', member: 'all' },
       until: { type: 'member', state: 'runs', away: 0 },
       after: 'All disks are fast.',

@@ -35,7 +35,7 @@ describe('help', () => {
 
   it('lists only the output formats that the command supports', async () => {
     const { stdout } = await runCommand(['help', 'inspect']);
-    expect(stdout).toMatch(/--output FORM +output format: yaml or json;/);
+    expect(stdout).toMatch(/--output FORMAT +Output format: yaml or json\./);
     expect(await runCommand(['inspect', '-o', 'wide'])).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('yaml, json'),
@@ -87,7 +87,7 @@ describe('completion', () => {
     expect((await runCommand(['completion', 'fish'])).stdout).toContain('-l in-memory');
     expect(await runCommand(['completion', 'dos'])).toMatchObject({
       code: 2,
-      stderr: 'frontdesk: say which shell: bash, zsh, fish\n',
+      stderr: 'frontdesk: specify a shell: bash, zsh, fish\n',
     });
   });
 });
