@@ -1,5 +1,5 @@
-// Bytes that are no HTTP request, or only half of one: answered or cut off at once, nothing stored, and the
-// server goes on serving. Each case has a connection of its own.
+// Tests malformed and incomplete HTTP requests, each on its own connection. The server must respond
+// or disconnect promptly, store nothing and keep serving.
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -22,7 +22,7 @@ afterAll(async () => {
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-/** Everything the server says until it closes the connection. */
+/** Sends raw bytes and returns everything that the server writes until it closes the connection. */
 async function converse(bytes: string | Uint8Array, isFinished = false): Promise<string> {
   const socket = await api.socket();
   const chunks: Buffer[] = [];
@@ -45,36 +45,36 @@ describe('the listener', () => {
     ['a method in lower case', 400, `get /healthz HTTP/1.1\r\n${head}\r\n`],
     ['a request without Host', 400, 'GET /healthz HTTP/1.1\r\nConnection: close\r\n\r\n'],
     ['a negative length', 400, post(`Content-Length: -1\r\n\r\n${object}`)],
-    ['a length beyond all numbers', 400, post(`Content-Length: ${'9'.repeat(30)}\r\n\r\n{}`)],
+    ['a length that overflows', 400, post(`Content-Length: ${'9'.repeat(30)}\r\n\r\n{}`)],
     ['a length that is too great', 413, post('Content-Length: 99999999999\r\n\r\n{}')],
     ['a length that is too small', 400, post(`Content-Length: 5\r\n\r\n${object}`)],
     ['two lengths', 400, post(`Content-Length: 2\r\nContent-Length: 3\r\n\r\n{} `)],
     ['a length and chunks', 400, post('Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n{}')],
-    ['a chunk that is none', 400, post('Transfer-Encoding: chunked\r\n\r\nzz\r\n{}')],
+    ['an invalid chunk size', 400, post('Transfer-Encoding: chunked\r\n\r\nzz\r\n{}')],
     ['64 KiB of headers', 431, `GET /healthz HTTP/1.1\r\n${head}X: ${'a'.repeat(70_000)}\r\n\r\n`],
     ['2,001 headers', 431, `GET /healthz HTTP/1.1\r\n${head}${'A:\r\n'.repeat(1_998)}\r\n`],
     [
-      '2,001 headers, of which one asks for another protocol',
+      '2,001 headers, in an upgrade request',
       431,
       `GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: upgrade\r\n${'Upgrade: x\r\n'.repeat(1_999)}\r\n`,
     ],
-    ['an expectation', 417, post('Expect: tea\r\nContent-Length: 2\r\n\r\n{}')],
-  ])('answers %s with %d', async (_what, status, bytes) => {
+    ['an unknown Expect header', 417, post('Expect: tea\r\nContent-Length: 2\r\n\r\n{}')],
+  ])('responds to %s with %d', async (_what, status, bytes) => {
     expect(await converse(bytes)).toMatch(new RegExp(`^HTTP/1.1 ${String(status)} `));
   });
 
-  it('answers a long request that comes with the end of the handshake', async () => {
+  it('handles a large request sent immediately after the TLS handshake', async () => {
     const json = JSON.stringify({ data: { a: 'a'.repeat(100_000) } });
     const length = `Content-Length: ${json.length}\r\n\r\n`;
     expect(await converse(`${post(length)}${json}`)).toMatch(/^HTTP\/1.1 422 /);
   });
 
-  it('answers a request that has more behind it than it said', async () => {
+  it('responds once to a request followed by undeclared body bytes', async () => {
     const said = await converse(`DELETE /nowhere HTTP/1.1\r\nHost: x\r\n\r\n${object}`);
     expect(said.match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 404']);
   });
 
-  it('tells who comes without TLS that it is needed', async () => {
+  it('responds with 400 to plain HTTP', async () => {
     const answer = await fetch(`http://${api.url.host}/healthz`);
     const said = [answer.status, await answer.text()];
     expect(said).toEqual([400, 'Client sent an HTTP request to an HTTPS server.\n']);
@@ -83,20 +83,23 @@ describe('the listener', () => {
   it.each([
     ['X25519', true],
     ['P-384', true],
-    // A large one takes 150 ms in which nobody else is served.
+    // A large finite-field group blocks the event loop for 150 ms.
     ['ffdhe2048', false],
-  ])('greets a client that can only %s: %s', async (ecdhCurve, isLetIn) => {
-    const { hostname: host, port } = api.url;
-    const socket = connect({ host, port: Number(port), ecdhCurve, rejectUnauthorized: false });
-    const greeted = once(socket, 'secureConnect').then(
-      () => true,
-      () => false,
-    );
-    expect(await greeted).toBe(isLetIn);
-    socket.destroy();
-  });
+  ])(
+    'completes the handshake with a client that supports only %s: %s',
+    async (ecdhCurve, isLetIn) => {
+      const { hostname: host, port } = api.url;
+      const socket = connect({ host, port: Number(port), ecdhCurve, rejectUnauthorized: false });
+      const greeted = once(socket, 'secureConnect').then(
+        () => true,
+        () => false,
+      );
+      expect(await greeted).toBe(isLetIn);
+      socket.destroy();
+    },
+  );
 
-  it('stores nothing of a body that ends in the middle', async () => {
+  it('stores nothing from a truncated body', async () => {
     const length = object.length + 10;
     const said = await converse(post(`Content-Length: ${String(length)}\r\n\r\n${object}`), true);
     expect(said).toMatch(/^HTTP\/1.1 400 /);
@@ -110,7 +113,7 @@ describe('the listener', () => {
     expect(await converse('GET /healthz HTTP/1.0\r\n\r\n')).toMatch(/^HTTP\/1.1 200 OK/);
   });
 
-  it('answers pipelined requests in order', async () => {
+  it('responds to pipelined requests in order', async () => {
     const requests = ['/healthz', '/nowhere', '/healthz'].map(
       (path, at) =>
         `GET ${path} HTTP/1.1\r\nHost: x\r\n${at === 2 ? 'Connection: close\r\n' : ''}\r\n`,

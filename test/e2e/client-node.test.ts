@@ -1,5 +1,5 @@
-// The official JavaScript client: objects of several kinds through their lives, pages, and an informer that comes
-// through a crash of the server without losing or inventing anything.
+// Tests the official JavaScript client: object lifecycles, pagination, and an informer that stays
+// consistent across server crashes.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -38,7 +38,7 @@ afterAll(async () => {
   await rm(dataDir, { recursive: true, force: true });
 });
 
-/** As a crash and a restart at once: same port, same data. */
+/** Kills the server and restarts it with the same port and data directory. */
 async function crashAndRestart(): Promise<void> {
   const { port } = new URL(server.url);
   await server.kill();
@@ -56,7 +56,7 @@ async function codeOf(call: Promise<unknown>): Promise<number> {
 }
 
 describe('the JavaScript client', () => {
-  it('takes a Pod through its life', async () => {
+  it('creates, reads, patches, lists and deletes a Pod', async () => {
     const body = {
       metadata: { name: 'p', labels: { app: 'a' } },
       spec: { containers: [{ name: 'c', image: 'nginx' }] },
@@ -81,7 +81,7 @@ describe('the JavaScript client', () => {
     expect(await codeOf(core.readNamespacedPod({ namespace, name: 'p' }))).toBe(404);
   });
 
-  it('replaces a ConfigMap, once a version', async () => {
+  it('replaces a ConfigMap and gets a conflict for a stale resourceVersion', async () => {
     const made = await core.createNamespacedConfigMap({
       namespace,
       body: { metadata: { name: 'replaced' }, data: { a: '1' } },
@@ -93,7 +93,7 @@ describe('the JavaScript client', () => {
     await core.deleteNamespacedConfigMap({ namespace, name: 'replaced' });
   });
 
-  it('scales a Deployment and keeps its generation', async () => {
+  it('scales a Deployment and increments its generation', async () => {
     const apps = config.makeApiClient(AppsV1Api);
     const labels = { app: 'd' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'i' }] } };
@@ -116,7 +116,7 @@ describe('the JavaScript client', () => {
     );
   });
 
-  it('gets an address for a Service', async () => {
+  it('allocates a cluster IP for a Service', async () => {
     const body = { metadata: { name: 's' }, spec: { type: 'NodePort', ports: [{ port: 80 }] } };
     const { spec } = await core.createNamespacedService({ namespace, body });
     expect(spec?.clusterIP).toMatch(/^10\.0\.0\.\d+$/);
@@ -124,7 +124,7 @@ describe('the JavaScript client', () => {
     await core.deleteNamespacedService({ namespace, name: 's' });
   });
 
-  it('lists in pages', async () => {
+  it('paginates a list', async () => {
     const names = Array.from({ length: 7 }, (_, at) => `page-${String(at)}`);
     const metadata = (name: string): object => ({ name, labels: { set: 'pages' } });
     await Promise.all(
@@ -151,7 +151,10 @@ describe('the JavaScript client', () => {
 });
 
 describe('an informer', () => {
-  /** What its events say: name -> value. An event that does not fit what is known is noted. */
+  /**
+   * The state built from events, as a map from name to value. Events that contradict it are
+   * recorded as inconsistencies.
+   */
   const known = new Map<string, string>();
   const misfits: string[] = [];
   let wake = (): void => undefined;
@@ -176,7 +179,8 @@ describe('an informer', () => {
       if (!known.delete(nameOf(object))) misfits.push(`deleted unseen: ${nameOf(object)}`);
       wake();
     });
-    // The connection broke, or the server is not up again yet: as documented, wait a moment and start over.
+    // The connection was lost or the server is not back yet. Restart after a delay, as the client's
+    // documentation recommends.
     informer.on('error', () => {
       void pause(20).then(() => (isStopped ? undefined : informer.start()));
     });
@@ -202,7 +206,7 @@ describe('an informer', () => {
       setHeaderOptions('Content-Type', PatchStrategy.MergePatch),
     );
 
-  it('comes through crashes of the server consistent', async () => {
+  it('stays consistent across server crashes', async () => {
     await put('before', '1');
     const informer = follow();
     await informer.start();
@@ -212,7 +216,7 @@ describe('an informer', () => {
       await put(`gone-${round}`, round);
       await until(() => known.has(`gone-${round}`));
       await crashAndRestart();
-      // These may happen before the informer is back.
+      // These writes may happen before the informer reconnects.
       await core.deleteNamespacedConfigMap({ namespace, name: `gone-${round}` });
       await change('before', `after ${round}`);
       await put(`new-${round}`, round);

@@ -1,4 +1,4 @@
-// Many clients at the same object, name, address or port: exactly as many succeed as can.
+// Tests concurrent requests for the same object, name, cluster IP or node port.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Answer, ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
@@ -36,8 +36,8 @@ interface ServiceSpec {
 }
 const specOf = ({ json }: Answer): ServiceSpec => json['spec'] as ServiceSpec;
 
-describe('at the same time', () => {
-  it('fifty creates of one name make one object', async () => {
+describe('concurrent requests', () => {
+  it('one of 50 creates with the same name succeeds', async () => {
     const answers = await Promise.all(
       times(50, (at) =>
         api.post(configMaps, { metadata: { name: 'one' }, data: { by: String(at) } }),
@@ -48,9 +48,9 @@ describe('at the same time', () => {
     expect((await api.get(`${configMaps}/one`)).json).toEqual(winner?.json);
   });
 
-  it('fifty updates of one version change it once', async () => {
+  it('one of 50 updates with the same resourceVersion succeeds', async () => {
     const { json } = await api.post(configMaps, { metadata: { name: 'stale' }, data: { by: '' } });
-    // All connections are open already: the requests arrive together.
+    // Open all connections first, so that the updates arrive together.
     await Promise.all(times(50, () => api.get('/readyz')));
     const answers = await Promise.all(
       times(50, (at) => api.put(`${configMaps}/stale`, { ...json, data: { by: String(at) } })),
@@ -58,7 +58,7 @@ describe('at the same time', () => {
     expect(codesOf(answers)).toEqual({ 200: 1, 409: 49 });
   });
 
-  it('updates that try again until they have the newest version all count', async () => {
+  it('no update is lost when clients retry on conflict', async () => {
     await api.post(configMaps, { metadata: { name: 'counter' }, data: { n: '0' } });
     const path = `${configMaps}/counter`;
     const versions = await Promise.all(
@@ -76,7 +76,7 @@ describe('at the same time', () => {
     expect((await api.get(path)).json['data']).toEqual({ n: '50' });
   });
 
-  it('fifty patches without a version are all in the result', async () => {
+  it('all of 50 patches without a resourceVersion are applied', async () => {
     await api.post(configMaps, { metadata: { name: 'patched' } });
     const answers = await Promise.all(
       times(50, (at) =>
@@ -88,13 +88,13 @@ describe('at the same time', () => {
     expect(Object.keys(json['data'] as object)).toHaveLength(50);
   });
 
-  it('fifty deletes delete once', async () => {
+  it('one of 50 deletes succeeds', async () => {
     await api.post(configMaps, { metadata: { name: 'gone' } });
     const answers = await Promise.all(times(50, () => api.delete(`${configMaps}/gone`)));
     expect(codesOf(answers)).toEqual({ 200: 1, 404: 49 });
   });
 
-  it('generated names are all different', async () => {
+  it('generated names are unique', async () => {
     const answers = await Promise.all(
       times(100, () => api.post(configMaps, { metadata: { generateName: 'g-' } })),
     );
@@ -102,7 +102,7 @@ describe('at the same time', () => {
     expect(new Set(answers.map((answer) => String(metadataOf(answer)['name']))).size).toBe(100);
   });
 
-  it('two hundred Services get addresses and ports of their own', async () => {
+  it('200 Services get distinct cluster IPs and node ports', async () => {
     const spec = { type: 'NodePort', ports: [{ port: 80 }] };
     const answers = await Promise.all(
       times(200, (at) => api.post(services, { metadata: { name: `many-${String(at)}` }, spec })),
@@ -114,8 +114,8 @@ describe('at the same time', () => {
     await Promise.all(times(200, (at) => api.delete(`${services}/many-${String(at)}`)));
   });
 
-  it('one address and one port go to one Service', async () => {
-    // Both of the parts of their ranges that nobody gets unasked.
+  it('only one Service gets a requested cluster IP and node port', async () => {
+    // Both values are in the static bands of their ranges, which dynamic allocation avoids.
     const ports = [{ port: 80, nodePort: 31_005 }];
     const answers = await Promise.all(
       times(20, (at) =>
@@ -131,8 +131,8 @@ describe('at the same time', () => {
   });
 });
 
-describe('a range of addresses', () => {
-  it('that is used up says so, and serves again what is given back', async () => {
+describe('a Service IP range', () => {
+  it('reports exhaustion and reuses released addresses', async () => {
     const tiny = await startApi([
       '--in-memory',
       '--service-cluster-ip-range=10.0.0.0/29',
@@ -140,7 +140,7 @@ describe('a range of addresses', () => {
     ]);
     const post = (name: string, type = 'ClusterIP'): Promise<Answer> =>
       tiny.api.post(services, { metadata: { name }, spec: { type, ports: [{ port: 80 }] } });
-    // .1 is the kubernetes Service's; .2 to .6 are left.
+    // The kubernetes Service has .1, which leaves .2 to .6.
     const made = await Promise.all(
       times(5, (at) => post(`s${String(at)}`, at < 3 ? 'NodePort' : 'ClusterIP')),
     );
@@ -155,7 +155,7 @@ describe('a range of addresses', () => {
     expect(portless.code).toBeGreaterThanOrEqual(400);
     const late = await post('late');
     expect(specOf(late).clusterIP).toBe(specOf(made[4] ?? late).clusterIP);
-    // Headless and external ones need no address; turning one into the other gives its address back.
+    // An ExternalName Service needs no cluster IP, so changing the type releases it.
     const external = {
       spec: {
         type: 'ExternalName',

@@ -1,4 +1,4 @@
-// What every cluster has from its first moment, and what a Pod may ask of a RuntimeClass.
+// Tests the bootstrap objects of a new cluster, and RuntimeClass admission.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type Api, startApi } from '../support/api-server.js';
 import type { ApiClient, Json } from '../support/api-client.js';
@@ -23,15 +23,17 @@ const pod = (name: string, spec: Json): Json => ({
 });
 
 describe('a new cluster', () => {
-  it('has the flow schemas and priority levels, each schema with its level', async () => {
+  it('has the default FlowSchemas and their priority levels', async () => {
     const base = '/apis/flowcontrol.apiserver.k8s.io/v1';
-    const schemas = (await api.get(`${base}/flowschemas`)).json['items'] as Json[]; // as: a list's
+    // Safe because the response is a list.
+    const schemas = (await api.get(`${base}/flowschemas`)).json['items'] as Json[];
     expect(schemas).toHaveLength(11);
     for (const { metadata, spec } of schemas) {
-      const level = (spec as Json)['priorityLevelConfiguration'] as Json; // as: required fields
+      // Safe because these fields are required.
+      const level = (spec as Json)['priorityLevelConfiguration'] as Json;
       const found = await api.get(`${base}/prioritylevelconfigurations/${String(level['name'])}`);
       expect(found.code).toBe(200);
-      const { name } = metadata as Json; // as: every object's
+      const { name } = metadata as Json; // Safe because every object has metadata.
       const same = await api.patch(`${base}/flowschemas/${String(name)}`, 'merge', {
         metadata: { labels: { seen: 'yes' } },
       });
@@ -39,16 +41,17 @@ describe('a new cluster', () => {
     }
   });
 
-  it('tells a request which of them it belongs to', async () => {
+  it('returns the FlowSchema and priority level UIDs in response headers', async () => {
     const { headers } = await api.get(pods);
     const base = '/apis/flowcontrol.apiserver.k8s.io/v1';
-    const schema = (await api.get(`${base}/flowschemas/exempt`)).json['metadata'] as Json; // as: every object's
+    // Safe because every object has metadata.
+    const schema = (await api.get(`${base}/flowschemas/exempt`)).json['metadata'] as Json;
     const level = (await api.get(`${base}/prioritylevelconfigurations/exempt`)).json;
     expect(headers['x-kubernetes-pf-flowschema-uid']).toBe(schema['uid']);
     expect(headers['x-kubernetes-pf-prioritylevel-uid']).toBe((level['metadata'] as Json)['uid']);
   });
 
-  it('says where Service addresses come from', async () => {
+  it('has the default ServiceCIDR', async () => {
     const { json } = await api.get('/apis/networking.k8s.io/v1/servicecidrs/kubernetes');
     expect(json).toMatchObject({
       spec: { cidrs: ['10.0.0.0/24'] },
@@ -58,7 +61,7 @@ describe('a new cluster', () => {
 });
 
 describe('a Pod with a runtimeClassName', () => {
-  it('is refused when there is no such RuntimeClass', async () => {
+  it('is rejected if the RuntimeClass does not exist', async () => {
     expectFailure(
       await api.post(pods, pod('lost', { runtimeClassName: 'missing' })),
       '403 Forbidden',
@@ -101,7 +104,7 @@ describe('a Pod with a runtimeClassName', () => {
     );
   });
 
-  it('has no overhead without a class', async () => {
+  it('is required for a Pod that sets overhead', async () => {
     expectFailure(
       await api.post(pods, pod('free', { overhead: { cpu: '20m' } })),
       '403 Forbidden',

@@ -1,5 +1,5 @@
-// The script of Kubernetes' conformance tests, over every kind there is: create two, read, list across namespaces,
-// watch, patch, replace, go stale, print as a table, write the status, apply, delete one, delete the rest by label.
+// Runs the API operations of the Kubernetes conformance tests on every kind: create, get, list,
+// watch, patch, update, conflict, Table, status, apply, delete and deletecollection.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type Api, startApi } from '../support/api-server.js';
 import type { ApiClient, Json } from '../support/api-client.js';
@@ -12,7 +12,7 @@ let desk: Api;
 let api: ApiClient;
 
 beforeAll(async () => {
-  // They write to policies, quotas, flow schemas and ranges while these are looked at.
+  // Disable the controllers that would modify objects while the test inspects them.
   const writers = [
     'validatingadmissionpolicy-status-controller',
     'resourcequota-controller',
@@ -28,7 +28,7 @@ beforeAll(async () => {
 afterAll(() => desk.stop());
 
 interface Places {
-  /** Across namespaces. */
+  /** The collection path across all namespaces. */
   readonly all: string;
   readonly collection: string;
   readonly names: readonly [string, string, string];
@@ -51,7 +51,7 @@ function placesOf({ path, kind, isNamespaced, body, name }: KindCase): Places {
       metadata: { name: named, labels: { set: 'verbs' } },
       ...structuredClone(body),
     };
-    const spec = whole['spec'] as Json | undefined; // as: the cases' own
+    const spec = whole['spec'] as Json | undefined; // Safe because the body is a test fixture.
     const [first = ''] = named.split('.');
     if (kind === 'APIService' && spec) spec['version'] = first;
     return whole;
@@ -64,9 +64,11 @@ function placesOf({ path, kind, isNamespaced, body, name }: KindCase): Places {
   };
 }
 
-const metaOf = (object: Json): Json => object['metadata'] as Json; // as: every object has it
+// Safe because every object has metadata.
+const metaOf = (object: Json): Json => object['metadata'] as Json;
 const namesOf = (list: Json): string[] =>
-  (list['items'] as Json[]).map((item) => String(metaOf(item)['name'])); // as: a list's items
+  // Safe because the response is a list.
+  (list['items'] as Json[]).map((item) => String(metaOf(item)['name']));
 
 async function createTwo({ collection, names, body }: Places): Promise<Json> {
   const [first, second] = names;
@@ -88,8 +90,10 @@ async function change({ collection, names }: Places, created: Json): Promise<Jso
   const patched = await api.patch(at, 'merge', annotate);
   expect(patched.code).toBe(200);
   expect(metaOf(patched.json)['annotations']).toMatchObject({ patched: 'yes' });
-  // A Deployment hands its annotations on, so they count as its spec does.
-  const before = metaOf(created)['generation'] as number | undefined; // as: a number where there is one
+  // A Deployment's annotations propagate to its ReplicaSets, so changing them increments the
+  // generation.
+  // Safe because the generation is a number if present.
+  const before = metaOf(created)['generation'] as number | undefined;
   const counted = collection.endsWith('/deployments') ? (before ?? 0) + 1 : before;
   expect(metaOf(patched.json)['generation']).toBe(counted);
   const same = await api.patch(at, 'strategic', annotate);
@@ -115,7 +119,7 @@ async function writeStatus({ collection, names }: Places, status: Json): Promise
   const at = `${collection}/${names[0]}/status`;
   const before = await api.get(at);
   expect(before.code).toBe(200);
-  // How it is, nobody says by way of the object itself.
+  // A write to the main resource must not change the status.
   const whole = await api.patch(`${collection}/${names[0]}`, 'merge', { status });
   expect(whole.code).toBe(200);
   expect(whole.json['status'] ?? {}).not.toMatchObject(status);
@@ -130,10 +134,11 @@ async function writeStatus({ collection, names }: Places, status: Json): Promise
 async function printTable({ collection, names }: Places): Promise<void> {
   const headers = { Accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
   const { json } = await api.get(`${collection}?${marked}`, { headers });
-  const columns = json['columnDefinitions'] as Json[]; // as: a table's
-  const rows = json['rows'] as Json[]; // as: the same
+  const columns = json['columnDefinitions'] as Json[]; // Safe because the response is a Table.
+  const rows = json['rows'] as Json[]; // Safe because the response is a Table.
   if (columns[0]?.['name'] === 'Name') {
-    expect(rows.map(({ cells }) => (cells as unknown[])[0])).toEqual(names.slice(0, 2)); // as: cells
+    // Safe because cells is an array.
+    expect(rows.map(({ cells }) => (cells as unknown[])[0])).toEqual(names.slice(0, 2));
   }
   for (const { cells } of rows) expect(cells).toHaveLength(columns.length);
 }
@@ -177,7 +182,7 @@ async function live(kindCase: KindCase): Promise<void> {
   await printTable(places);
   await apply(places);
   if (kindCase.kind === 'Namespace') {
-    // No deletecollection, and gone only when their content is.
+    // Namespaces have no deletecollection, and are removed only after their contents.
     for (const name of places.names) await api.delete(`${places.collection}/${name}`);
   } else await remove(places);
   const seen = await watch.until(({ type }) => type === 'DELETED');
@@ -196,13 +201,14 @@ interface Served {
   readonly resource: Json;
 }
 
-/** Every resource of the aggregated documents. */
+/** Returns every resource in aggregated discovery. */
 async function served(): Promise<Served[]> {
   const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
   const answers = await Promise.all(
     ['/api', '/apis'].map((path) => api.get(path, { headers: { Accept: accept } })),
   );
-  const groups = answers.flatMap(({ json }) => json['items'] as Json[]); // as: these documents' lists, here and below
+  // Safe, here and below, because these are discovery documents.
+  const groups = answers.flatMap(({ json }) => json['items'] as Json[]);
   const versions = groups.flatMap((group) =>
     (group['versions'] as Json[]).map((version) => ({
       prefix: [metaOf(group)['name'], version['version']].filter(Boolean).join('/'),
@@ -215,7 +221,7 @@ async function served(): Promise<Served[]> {
 }
 
 describe('every kind', () => {
-  it('is tried here', async () => {
+  it('has a test case', async () => {
     const creatable = (await served()).filter(({ resource }) =>
       ['create', 'list'].every((verb) => (resource['verbs'] as string[]).includes(verb)),
     );
@@ -227,7 +233,8 @@ describe('every kind', () => {
         ),
       )
       .map(({ path }) => path);
-    const definitions = 'apiextensions.k8s.io/v1/customresourcedefinitions'; // have tests of their own
+    // CRDs are tested separately.
+    const definitions = 'apiextensions.k8s.io/v1/customresourcedefinitions';
     expect(found.filter((path) => path !== definitions).sort()).toEqual(
       everyKind.map(({ path }) => path).sort(),
     );
@@ -240,7 +247,7 @@ describe('every kind', () => {
   });
 
   it.each(everyKind.map((kindCase) => [kindCase.path, kindCase] as const))(
-    'lives the life of %s',
+    'supports the full lifecycle: %s',
     (_path, kindCase) => live(kindCase),
   );
 });

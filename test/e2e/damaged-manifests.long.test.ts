@@ -1,5 +1,5 @@
-// Ten thousand damaged manifests and patches: every answer is the client's fault or a success, never the
-// server's; and whatever was stored reads back valid.
+// Sends 10,000 mutated manifests and patches. No response may be a server error, and every stored
+// object must be valid.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Answer, ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
@@ -95,7 +95,7 @@ const renamed = (object: Json): Json => ({
   metadata: { ...(object['metadata'] as object), name: 'whole' },
 });
 
-/** A patch as people send them: some members only, mostly without the name. */
+/** Returns a realistic patch: a random subset of the top-level fields. */
 function partOf(damage: Damage, { object }: Manifest): string {
   const patch: Json = { ...renamed(object) };
   for (const member of Object.keys(patch))
@@ -103,7 +103,7 @@ function partOf(damage: Damage, { object }: Manifest): string {
   return damage.manifest(patch);
 }
 
-/** What was answered where the server was to blame. */
+/** The responses that were server errors or malformed. */
 const faults: { sent: Attempt; code: number; text: string }[] = [];
 const codes = new Map<number, number>();
 
@@ -129,18 +129,18 @@ function isSound(answer: Answer): boolean {
   return answer.code < 300 ? kind !== 'Status' : kind === 'Status' && code === answer.code;
 }
 
-describe('damaged manifests', () => {
-  it('never make the server fail', async () => {
+describe('mutated manifests', () => {
+  it('never cause a server error', async () => {
     await sendAll();
     expect(faults.slice(0, 5)).toEqual([]);
     expect(said).toEqual([]);
-    // The damage is neither so small that all is accepted nor so great that nothing is.
+    // Check that the mutations produce both accepted and rejected requests.
     expect(codes.get(422)).toBeGreaterThan(500);
     expect(codes.get(400)).toBeGreaterThan(500);
     expect((codes.get(200) ?? 0) + (codes.get(201) ?? 0)).toBeGreaterThan(500);
   }, 180_000);
 
-  it('leave only whole and valid objects behind', async () => {
+  it('leave only valid objects in storage', async () => {
     const refused: { path: string; code: number; text: string }[] = [];
     for (const { collection } of manifests('damage', 'whole')) {
       const list = await api.get(collection);

@@ -1,5 +1,6 @@
-// kill -9 in the middle of concurrent writes, again and again: what was acknowledged over HTTPS is there after the
-// restart, versions never go back, and no address or port is handed out twice or lost.
+// Repeatedly kills the server with SIGKILL during concurrent writes. Acknowledged writes must
+// survive, resourceVersions must not decrease, and no cluster IP or node port may be allocated
+// twice or leaked.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,11 +34,14 @@ afterEach(async () => {
 
 interface Known {
   readonly version: number;
-  /** '' when the last acknowledged write was a delete. */
+  /** Empty if the last acknowledged write was a delete. */
   readonly value: string;
 }
 
-/** What writers were told. A key whose last request was not answered may have either value. */
+/**
+ * Records acknowledged writes. A key whose last request got no response may have the old or the new
+ * value.
+ */
 class Ledger {
   readonly known = new Map<string, Known>();
   readonly inDoubt = new Set<string>();
@@ -55,7 +59,7 @@ class Ledger {
 
 const metadataOf = (object: Json): Json => object['metadata'] as Json;
 
-/** Creates, then rewrites, its own keys until the server is gone. */
+/** Creates and then updates the writer's ConfigMaps until the server is killed. */
 async function write(api: ApiClient, ledger: Ledger, writer: string): Promise<void> {
   for (let turn = 0; ; turn++) {
     const name = `${writer}-${String(turn % 10)}`;
@@ -68,7 +72,7 @@ async function write(api: ApiClient, ledger: Ledger, writer: string): Promise<vo
   }
 }
 
-/** Takes addresses and gives some back, until the server is gone. */
+/** Creates Services and deletes most of them until the server is killed. */
 async function serve(api: ApiClient, ledger: Ledger, writer: string): Promise<void> {
   for (let turn = 0; ; turn++) {
     const name = `s-${writer}-${String(turn)}`;
@@ -99,7 +103,7 @@ async function killAmongWrites(ledger: Ledger, round: number): Promise<void> {
     const writer = `r${String(round)}w${String(at)}`;
     return at % 6 === 0 ? serve(api, ledger, writer) : write(api, ledger, writer);
   });
-  // Each ends by the connection breaking under it.
+  // Each writer ends with a connection error.
   const ended = Promise.allSettled(jobs);
   while (ledger.acknowledged < target) await new Promise((resolve) => setImmediate(resolve));
   await server.kill();
@@ -149,7 +153,7 @@ async function checkAddresses(): Promise<void> {
     .flatMap((spec) => spec.ports.map(({ nodePort }) => nodePort ?? 0))
     .filter((port) => port > 0);
   expect(new Set(ports).size).toBe(ports.length);
-  // Every address that no Service has can still be had: none was lost with a process.
+  // Every unused address must still be allocatable, which shows that no crash leaked one.
   let free = 0;
   for (;;) {
     const metadata = { name: `free-${String(free)}` };
@@ -163,13 +167,13 @@ async function checkAddresses(): Promise<void> {
   expect(ips.length + free).toBe(addresses);
 }
 
-describe('a server that is killed among writes', () => {
-  it('has every acknowledged one after the restart, and every address once', async () => {
+describe('a server killed during writes', () => {
+  it('retains every acknowledged write and neither duplicates nor leaks cluster IPs', async () => {
     const ledger = new Ledger();
     for (let round = 0; round < kills; round++) {
       await killAmongWrites(ledger, round);
       await checkAll(ledger);
-      // What the crash left open is settled by what is there now.
+      // The stored state resolves the writes whose outcome was unknown.
       ledger.inDoubt.clear();
       await settle(ledger);
     }
@@ -177,7 +181,7 @@ describe('a server that is killed among writes', () => {
   }, 60_000);
 });
 
-/** Reads everything anew: the next round starts from what is stored. */
+/** Rereads every key, so that the next round starts from the stored state. */
 async function settle(ledger: Ledger): Promise<void> {
   for (const [path, { value }] of [...ledger.known]) {
     const answer = await running.api.get(path);

@@ -1,4 +1,4 @@
-// The npm client etcd3 against frontdesk's store: what its users do with a real one.
+// Tests the etcd3 npm client against frontdesk's store.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Etcd3 } from 'etcd3';
 import { EtcdProcess, frontdeskEtcd } from '../support/etcd-process.js';
@@ -52,7 +52,7 @@ describe('the etcd3 client', () => {
     expect(again.responses[0]?.response_range.kvs[0]?.value.toString()).toBe('a');
   });
 
-  it('watches a prefix, from where it says', async () => {
+  it('watches a prefix', async () => {
     const watcher = await client.watch().prefix('watched/').create();
     const seen: string[] = [];
     const three = new Promise<void>((resolve) => {
@@ -74,7 +74,7 @@ describe('the etcd3 client', () => {
     await watcher.cancel();
   });
 
-  it('keeps a lease alive, and its keys go with it', async () => {
+  it('keeps a lease alive and deletes its keys on revoke', async () => {
     const lease = client.lease(2);
     await lease.put('leased').value('here');
     const renewed = new Promise((resolve) => lease.once('keepaliveSucceeded', resolve));
@@ -84,7 +84,7 @@ describe('the etcd3 client', () => {
     expect(await client.get('leased').string()).toBeNull();
   });
 
-  it('locks', async () => {
+  it('acquires and releases a lock', async () => {
     const order: string[] = [];
     const lock = client.lock('gate');
     await lock.acquire();
@@ -99,7 +99,7 @@ describe('the etcd3 client', () => {
     expect(order).toEqual(['held', 'held again']);
   });
 
-  it('elects', async () => {
+  it('wins an election and resigns', async () => {
     const election = client.election('office', 5);
     const campaign = election.campaign('ada');
     await new Promise((resolve, reject) => {
@@ -113,7 +113,7 @@ describe('the etcd3 client', () => {
     expect(await election.leader()).toBeUndefined();
   });
 
-  it('gets etcd errors as its own', async () => {
+  it('receives etcd error messages', async () => {
     await expect(client.put('x').value('y').lease('1234').exec()).rejects.toThrow(
       'requested lease not found',
     );

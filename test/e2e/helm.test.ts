@@ -1,4 +1,4 @@
-// The real helm: the life of a release of helm's own starter chart.
+// Tests the lifecycle of a release of Helm's starter chart with the real helm.
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,14 +21,14 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Rejects with what helm says when it fails. */
+/** Runs helm and rejects with its error output if it fails. */
 async function helm(...args: readonly string[]): Promise<string> {
   const env = { ...process.env, KUBECONFIG: desk.server.kubeconfigPath, HOME: folder };
   const { stdout } = await promisify(execFile)(program, [...args], { cwd: folder, env });
   return stdout;
 }
 
-/** As metallb's and the Gateway API's charts have them: lists of objects where no type is told. */
+/** A CRD whose default is a list of untyped objects, as in the MetalLB and Gateway API charts. */
 const definition = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

@@ -13,7 +13,7 @@ const image = 'jsonpath={.spec.template.spec.containers[*].image}';
 const managers = 'jsonpath={.metadata.managedFields[*].manager}';
 
 describe('kubectl apply', () => {
-  it('creates what is not there, says so when nothing changed, and merges three ways when it has', async () => {
+  it('creates objects, reports unchanged ones, and does a three-way merge of changes', async () => {
     const { ok, feed } = await desk.namespace();
     const first = documents(web(), configMap('conf', 'a: "1", b: "2"'), service('web'));
     expect(await feed(first).ok`apply -f -`).toBe(
@@ -23,7 +23,7 @@ describe('kubectl apply', () => {
       'deployment.apps/web unchanged\nconfigmap/conf unchanged\nservice/web unchanged\n',
     );
 
-    // Somebody else's changes stay as long as the manifest does not speak of them.
+    // Changes by other clients are preserved if the manifest does not mention those fields.
     await ok`label deployment web other=kept`;
     await ok`set env deployment/web -c web C=kept`;
     const second = documents(
@@ -42,7 +42,7 @@ describe('kubectl apply', () => {
     expect(await ok`get configmap conf -o jsonpath={.data}`).toBe('{"a":"9"}');
   });
 
-  it('takes --dry-run=server all the way to validation and stores nothing', async () => {
+  it('validates but stores nothing with --dry-run=server', async () => {
     const { ok, fails, feed } = await desk.namespace();
     const manifest = configMap('conf', 'a: "1"');
     expect(await feed(manifest).ok`apply -f - --dry-run=server`).toBe(
@@ -60,7 +60,7 @@ describe('kubectl apply', () => {
     expect(await feed(pod('Bad')).fails`apply -f - --dry-run=server`).toContain('metadata.name');
   });
 
-  it('prunes what was applied under the label and is no longer in the manifest', async () => {
+  it('prunes applied objects that match the label and are no longer in the manifest', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(documents(web(), configMap('conf', 'a: "1"'), service('web'))).ok`apply -f -`;
     await ok`create configmap by-hand`;
@@ -76,7 +76,7 @@ describe('kubectl apply', () => {
     );
   });
 
-  it('applies all of a file that can be applied and names each object that cannot', async () => {
+  it('applies the valid objects of a file and reports each invalid one', async () => {
     const { ok, feed } = await desk.namespace();
     const manifest = documents(
       pod('POD-B'),
@@ -90,7 +90,7 @@ describe('kubectl apply', () => {
     expect(await feed(pod('POD-B')).fails`apply -f -`).toMatch(/^The Pod "POD-B" is invalid: /);
   });
 
-  it('re-creates with --force what may not change', async () => {
+  it('recreates an object with --force when an immutable field changes', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(service('web', 'clusterIP: 10.0.0.10, ports: [{port: 80}]')).ok`apply -f -`;
     const moved = service('web', 'clusterIP: 10.0.0.12, ports: [{port: 80}]');
@@ -101,7 +101,7 @@ describe('kubectl apply', () => {
 });
 
 describe('kubectl apply --server-side', () => {
-  it('keeps owners apart: conflicts are named, forced, or settled by agreeing', async () => {
+  it('shares ownership of equal values, reports conflicts, and overrides them when forced', async () => {
     const { ok, feed } = await desk.namespace();
     expect(await feed(web()).ok`apply --server-side -f -`).toBe(
       'deployment.apps/web serverside-applied\n',
@@ -124,7 +124,7 @@ describe('kubectl apply --server-side', () => {
     expect(await ok`get configmap conf -o jsonpath={.data}`).toBe('{"b":"2","c":"3"}');
   });
 
-  it('takes over from client-side apply, and gives back', async () => {
+  it('migrates from client-side apply and back', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(configMap('conf', 'a: "1", b: "2"')).ok`apply -f -`;
     await feed(configMap('conf', 'a: "5"')).ok`apply --server-side -f -`;
@@ -139,7 +139,7 @@ describe('kubectl apply --server-side', () => {
     expect(await ok`get configmap conf -o jsonpath={.data}`).toBe('{"c":"7"}');
   });
 
-  it('refuses fields the schema does not know', async () => {
+  it('rejects unknown fields', async () => {
     const { feed } = await desk.namespace();
     const errors = await feed(pod().replace('spec:', 'spec:\n  foo: 1')).fails`apply
       --server-side -f -`;
@@ -148,7 +148,7 @@ describe('kubectl apply --server-side', () => {
 });
 
 describe('kubectl diff', () => {
-  it('exits 0 without a difference, 1 with one, above 1 on trouble, and stores nothing', async () => {
+  it('exits with 0 for no difference, 1 for a difference and more for an error, storing nothing', async () => {
     const { ok, run, feed } = await desk.namespace();
     await feed(web()).ok`apply -f -`;
     expect(await feed(web()).run`diff -f -`).toMatchObject({ code: 0, stdout: '' });
@@ -168,7 +168,7 @@ describe('kubectl diff', () => {
 describe('field validation', () => {
   const unknown = web().replace('replicas:', 'unknownField: 3\n  replicas:');
 
-  it('is strict by default, warns when asked to, and lets pass when told to ignore', async () => {
+  it('is strict by default, and supports --validate=warn and --validate=ignore', async () => {
     const { ok, feed } = await desk.namespace();
     expect(await feed(unknown).fails`create -f -`).toContain(
       'strict decoding error: unknown field "spec.unknownField"',
@@ -181,7 +181,7 @@ describe('field validation', () => {
     expect(ignored).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it('names every fault of an object at once', async () => {
+  it('reports all errors of an object at once', async () => {
     const { feed } = await desk.namespace();
     const bad = web({ image: '""' })
       .replace('name: side', 'name: web')

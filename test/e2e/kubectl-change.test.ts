@@ -1,4 +1,5 @@
-// The commands that change what is there: edit, patch, replace, label, annotate, scale, set, rollout, expose.
+// Tests the kubectl commands that modify objects: edit, patch, replace, label, annotate, scale,
+// set, rollout and expose.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
@@ -13,7 +14,7 @@ const images = 'jsonpath={.spec.template.spec.containers[*].image}';
 const podImage = 'jsonpath={.spec.containers[*].image}';
 
 describe('kubectl patch', () => {
-  it('patches in all three languages and says when nothing changed', async () => {
+  it('supports all three patch types and reports a no-op', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     const strategic = '{"spec":{"containers":[{"name":"serve","image":"nginx"}]}}';
@@ -35,7 +36,7 @@ describe('kubectl patch', () => {
     );
   });
 
-  it('drops what $retainKeys leaves out', async () => {
+  it('removes fields that are not in $retainKeys', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(web()).ok`create -f -`;
     const recreate = '{"spec":{"strategy":{"$retainKeys":["type"],"type":"Recreate"}}}';
@@ -43,7 +44,7 @@ describe('kubectl patch', () => {
     expect(await ok`get deployment web -o jsonpath={.spec.strategy}`).toBe('{"type":"Recreate"}');
   });
 
-  it('says what is wrong with a patch', async () => {
+  it('reports invalid patches', async () => {
     const { fails, feed } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     expect(await fails`patch pod valid-pod -p ${'{"metadata":{"labels":"invalid"}}'}`).toBe(
@@ -78,7 +79,7 @@ describe('kubectl patch', () => {
 });
 
 describe('kubectl edit', () => {
-  it('writes back what the editor left, or nothing', async () => {
+  it('saves the edited object, or nothing if it is unchanged', async () => {
     const { ok, editing } = await desk.namespace();
     await ok`create configmap conf --from-literal=a=one`;
     expect(await editing('s/a: one/a: two/').ok`edit configmap conf`).toBe(
@@ -94,7 +95,7 @@ describe('kubectl edit', () => {
 });
 
 describe('kubectl replace', () => {
-  it('replaces, re-creates with --force, and takes back what get printed', async () => {
+  it('accepts the output of get, and recreates the object with --force', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     const uid = await ok`get pod valid-pod -o jsonpath={.metadata.uid}`;
@@ -107,7 +108,7 @@ describe('kubectl replace', () => {
     expect(await ok`get pod valid-pod -o jsonpath={.metadata.uid}`).not.toBe(uid);
   });
 
-  it('refuses a version that is no longer the latest, and an object that is not there', async () => {
+  it('rejects a stale resourceVersion and a missing object', async () => {
     const { ok, feed } = await desk.namespace();
     await ok`create configmap conf --from-literal=a=one`;
     const printed = await ok`get configmap conf -o yaml`;
@@ -120,7 +121,7 @@ describe('kubectl replace', () => {
     );
   });
 
-  it('keeps integers exact and the generation honest', async () => {
+  it('preserves integers and increments the generation only for spec changes', async () => {
     const { ok, feed } = await desk.namespace();
     const exact = pod().replace('containers:', 'activeDeadlineSeconds: 2147483647\n  containers:');
     await feed(exact).ok`create -f -`;
@@ -173,7 +174,7 @@ describe('kubectl scale and autoscale', () => {
 });
 
 describe('kubectl set', () => {
-  it('changes images, variables, resources, selectors and accounts', async () => {
+  it('changes images, environment variables, resources, selectors and ServiceAccounts', async () => {
     const { ok, fails, feed } = await desk.namespace();
     await feed(documents(web(), service('web'))).ok`create -f -`;
     expect(await ok`set image deployment/web web=nginx:2`).toBe(
@@ -195,7 +196,7 @@ describe('kubectl set', () => {
 });
 
 describe('kubectl rollout', () => {
-  it('says of a deployment that nobody rolls out what a cluster without controllers would', async () => {
+  it('reports a Deployment as pending when no Deployment controller runs', async () => {
     const { ok, fails, feed } = await desk.namespace();
     await feed(web()).ok`create -f -`;
     expect(await ok`rollout history deployment/web`).toContain('No rollout history found.');
@@ -212,7 +213,7 @@ describe('kubectl rollout', () => {
     expect(await fails`rollout undo deployment/web`).toContain('no rollout history found');
   });
 
-  it('sees a rollout end when a controller reports it', async () => {
+  it('reports success once the status shows a complete rollout', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(web()).ok`create -f -`;
     const done =
@@ -226,7 +227,7 @@ describe('kubectl rollout', () => {
 });
 
 describe('kubectl expose', () => {
-  it('makes a service for a deployment, a pod and a service', async () => {
+  it('creates a Service for a Deployment, a Pod and a Service', async () => {
     const { ok, fails, feed } = await desk.namespace();
     await feed(documents(web(), pod())).ok`create -f -`;
     expect(await ok`expose deployment web --port=80 --target-port=8080 --type=NodePort`).toBe(

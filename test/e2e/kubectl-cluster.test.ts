@@ -1,4 +1,5 @@
-// Kinds that administrators work with: certificate requests, roles, priority classes, quotas and limits.
+// Tests kubectl with administrative kinds: CSRs, roles, PriorityClasses, ResourceQuotas and
+// LimitRanges.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 import { documents } from './kubectl-manifests.js';
@@ -21,7 +22,7 @@ spec: {request: ${pkcs10}, signerName: kubernetes.io/kube-apiserver-client, usag
 `;
 
 describe('kubectl certificate', () => {
-  it('decides on requests, which remember who asked', async () => {
+  it('approves and denies CSRs, which record the requesting user', async () => {
     const { ok, fails, feed } = desk.cluster;
     await ok`create clusterrole asks --verb=create --resource=certificatesigningrequests.certificates.k8s.io`;
     await ok`create clusterrolebinding asks --clusterrole=asks --group=g1`;
@@ -46,7 +47,7 @@ describe('kubectl certificate', () => {
     expect(await ok`get csr --field-selector ${signer} -o name`).toMatch(/\/bob\n.*\/eve\n$/);
   });
 
-  it('is the only way to a decision', async () => {
+  it('is the only way to approve or deny a CSR', async () => {
     const { ok, fails, feed } = desk.cluster;
     await feed(request('mallory')).ok`create -f -`;
     const approve = '{"status":{"conditions":[{"type":"Approved","status":"True"}]}}';
@@ -76,7 +77,7 @@ describe('kubectl certificate', () => {
 });
 
 describe('roles and priority classes', () => {
-  it('exist from the start and can be changed where the real server lets them', async () => {
+  it('exist by default and reject changes to immutable fields', async () => {
     const { ok, fails } = desk.cluster;
     const roles = await ok`get clusterroles -o name`;
     for (const name of ['cluster-admin', 'admin', 'edit', 'view', 'system:discovery']) {

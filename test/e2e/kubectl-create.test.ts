@@ -1,4 +1,4 @@
-// `kubectl create` with every generator, `kubectl run`, and what is said about objects that cannot be.
+// Tests every `kubectl create` generator, `kubectl run`, and the errors for invalid objects.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 import { configMap, documents, pod } from './kubectl-manifests.js';
@@ -9,7 +9,7 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-/** [what follows `create`, what it prints] for kinds in a namespace. */
+/** The arguments of `create` and the printed name, for namespaced kinds. */
 const namespaced: readonly (readonly [string, string])[] = [
   ['configmap settings --from-literal=a=b', 'configmap/settings'],
   ['secret generic keys --from-literal=a=b', 'secret/keys'],
@@ -47,10 +47,10 @@ const inCluster: readonly (readonly [string, string])[] = [
 ];
 
 describe('kubectl create', () => {
-  it('makes every kind that it has a generator for', async () => {
+  it('creates every kind that it has a generator for', async () => {
     const { namespace, ok } = await desk.namespace();
     for (const [command, made] of [...namespaced, ...inCluster]) {
-      // One word a value: the template splits nothing that stands in ${}.
+      // Bypass the template tag, which would pass the whole command as one argument.
       const output = await desk.kubectl.run([
         'create',
         `--namespace=${namespace}`,
@@ -67,13 +67,13 @@ describe('kubectl create', () => {
     expect(await ok`get job again -o jsonpath={.metadata.ownerReferences[*].kind}`).toBe('CronJob');
   });
 
-  it('sends zeros that were asked for', async () => {
+  it('preserves explicit zero values', async () => {
     const { ok } = await desk.namespace();
     await ok`create pdb none --selector=app=web --max-unavailable=0`;
     expect(await ok`get pdb none -o jsonpath={.spec.maxUnavailable}`).toBe('0');
   });
 
-  it('makes nothing with --dry-run, on either side', async () => {
+  it('creates nothing with a client or server dry run', async () => {
     const { run, ok } = await desk.namespace();
     for (const where of ['client', 'server']) {
       const output = await run`create deployment web --image=nginx --dry-run=${where} -o name`;
@@ -84,7 +84,7 @@ describe('kubectl create', () => {
     expect(dry).toContain('progressDeadlineSeconds: 600');
   });
 
-  it('makes up the rest of a generateName', async () => {
+  it('generates a name from generateName', async () => {
     const { ok, feed } = await desk.namespace();
     const nameless = configMap('x', '').replace('{name: x', '{generateName: made-');
     const made = [await feed(nameless).ok`create -f -`, await feed(nameless).ok`create -f -`];
@@ -93,7 +93,7 @@ describe('kubectl create', () => {
     expect((await ok`get configmaps -o name`).trim().split('\n')).toHaveLength(2);
   });
 
-  it('creates through raw paths, and prints what the server made of it', async () => {
+  it('creates an object with --raw and prints the response', async () => {
     const { namespace, ok, feed } = await desk.namespace();
     const path = `/api/v1/namespaces/${namespace}/configmaps`;
     const body = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"raw"}}';
@@ -105,12 +105,13 @@ describe('kubectl create', () => {
     expect(await ok`get configmaps -o name`).toBe('');
   });
 
-  it('runs a pod, with defaults a kubelet would look for', async () => {
+  it('runs a Pod with the defaults that a kubelet needs', async () => {
     const { ok, run } = await desk.namespace();
     expect(await ok`run web --image=nginx:1 --port=80 --env=A=b --labels=app=web`).toBe(
       'pod/web created\n',
     );
-    const found = JSON.parse(await ok`get pod web -o json`) as unknown; // as: compared below
+    // Safe because the value is only compared.
+    const found = JSON.parse(await ok`get pod web -o json`) as unknown;
     expect(found).toMatchObject({
       metadata: { labels: { app: 'web' }, generation: 1 },
       spec: {
@@ -139,8 +140,8 @@ describe('kubectl create', () => {
   });
 });
 
-describe('what cannot be created', () => {
-  it('is said in the words of the real server', async () => {
+describe('object validation', () => {
+  it("reports errors with kube-apiserver's messages", async () => {
     const { namespace, ok, fails, feed } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     expect(await feed(pod()).fails`create -f -`).toBe(
@@ -170,7 +171,7 @@ describe('what cannot be created', () => {
     expect(await ok`get pods -o name`).toBe('pod/valid-pod\n');
   });
 
-  it('names each bad field of a pod', async () => {
+  it('reports each invalid field of a Pod', async () => {
     const { fails, feed } = await desk.namespace();
     const bad = pod()
       .replace('cpu: "1"', 'cpu: "1", example: "5"')
@@ -187,7 +188,7 @@ describe('what cannot be created', () => {
     );
   });
 
-  it('keeps immutable what says it is', async () => {
+  it('rejects changes to immutable ConfigMaps and Secrets', async () => {
     const { ok, fails, feed } = await desk.namespace();
     const frozen = (data: string, flag = 'true'): string =>
       configMap('frozen', data).concat(`immutable: ${flag}\n`);
@@ -211,7 +212,7 @@ describe('what cannot be created', () => {
     await ok`delete configmap/frozen secret/keys`;
   });
 
-  it('checks secrets by their type and folds stringData into data', async () => {
+  it('validates Secrets by type and merges stringData into data', async () => {
     const { ok, feed } = await desk.namespace();
     const secret = (name: string, type: string, rest: string): string =>
       `apiVersion: v1\nkind: Secret\nmetadata: {name: ${name}}\ntype: ${type}\n${rest}\n`;

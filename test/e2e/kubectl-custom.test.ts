@@ -1,4 +1,4 @@
-// kubectl on kinds that a CustomResourceDefinition adds: what it sends depends on the OpenAPI documents.
+// Tests kubectl with custom resources, where its requests depend on the OpenAPI documents.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 
@@ -44,7 +44,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('kubectl apply of a custom resource', () => {
-  it('changes it the second time', async () => {
+  it('updates an existing object', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(widget('size: 1, parts: [a, b]')).ok`apply -f -`;
     expect(await feed(widget('size: 2, parts: [c]')).ok`apply -f -`).toBe(
@@ -56,7 +56,7 @@ describe('kubectl apply of a custom resource', () => {
     expect(await ok`get widget w -o jsonpath={.spec}`).toBe('{"parts":["c"]}');
   });
 
-  it('changes it the second time on the server side, too, and goes from one to the other', async () => {
+  it('updates an existing object server-side, and switches between modes', async () => {
     const { ok, feed } = await desk.namespace();
     for (const size of ['1', '2'])
       expect(await feed(widget(`size: ${size}`)).ok`apply --server-side -f -`).toBe(
@@ -69,7 +69,7 @@ describe('kubectl apply of a custom resource', () => {
 });
 
 describe('kubectl explain of a custom resource', () => {
-  it('adds what every object has to what its definition says', async () => {
+  it('shows the standard object fields along with the CRD schema', async () => {
     const { ok } = desk.cluster;
     const whole = await ok`explain widgets`;
     expect(whole).toMatch(/ {4}APIVersion defines the versioned schema /);

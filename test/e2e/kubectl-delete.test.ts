@@ -40,12 +40,12 @@ describe('kubectl delete', () => {
     );
   });
 
-  it('waits for finalizers, and can be told not to', async () => {
+  it('waits for finalizers unless --wait=false', async () => {
     const { ok, fails, feed, follow } = await desk.namespace();
     await feed(held).ok`create -f -`;
     await ok`delete configmap held --wait=false`;
     expect(await ok`get configmap held -o jsonpath={.metadata.deletionTimestamp}`).toMatch(/^20/);
-    // Deleting again changes nothing; what is being deleted takes no new finalizers.
+    // A second delete is a no-op, and a terminating object accepts no new finalizers.
     await ok`delete configmap held --wait=false`;
     const more = '{"metadata":{"finalizers":["example.com/hold","example.com/more"]}}';
     const refused = await ok`patch configmap held --type=merge -p ${more}`.catch(String);
@@ -59,7 +59,7 @@ describe('kubectl delete', () => {
 });
 
 describe('kubectl delete --cascade', () => {
-  /** A deployment and a replica set that it owns. */
+  /** Creates a Deployment and a ReplicaSet that it owns. */
   async function family({ ok, feed }: Shell): Promise<void> {
     await ok`create deployment owner --image=nginx`;
     const uid = await ok`get deployment owner -o jsonpath={.metadata.uid}`;
@@ -76,7 +76,7 @@ spec:
 `).ok`create -f -`;
   }
 
-  it('background: dependents go after their owner', async () => {
+  it('background: deletes dependents after their owner', async () => {
     const shell = await desk.namespace();
     await family(shell);
     await shell.ok`delete deployment owner`;
@@ -84,7 +84,7 @@ spec:
     expect(await shell.ok`get deployments,replicasets -o name`).toBe('');
   });
 
-  it('foreground: the owner goes last', async () => {
+  it('foreground: deletes the owner last', async () => {
     const shell = await desk.namespace();
     await family(shell);
     const hold = '{"metadata":{"finalizers":["example.com/hold"]}}';
@@ -98,7 +98,7 @@ spec:
     await shell.ok`wait --for=delete deployment/owner --timeout=10s`;
   });
 
-  it('orphan: dependents stay, without an owner', async () => {
+  it('orphan: keeps dependents and removes their owner references', async () => {
     const shell = await desk.namespace();
     await family(shell);
     await shell.ok`delete deployment owner --cascade=orphan`;
@@ -108,7 +108,7 @@ spec:
 });
 
 describe('kubectl delete namespace', () => {
-  it('returns when the namespace and all that was in it are gone', async () => {
+  it('returns once the namespace and its contents are deleted', async () => {
     const { namespace, ok, feed } = await desk.namespace();
     const all = [web(), configMap('conf', ''), service('web'), pod()];
     await feed(documents(...all)).ok`create -f -`;
@@ -119,7 +119,7 @@ describe('kubectl delete namespace', () => {
     expect(await ok`get all,configmaps -o name`).toBe('');
   });
 
-  it('takes nothing new into one that is going, and says what it waits for', async () => {
+  it('rejects new objects in a terminating namespace and reports remaining finalizers', async () => {
     const { namespace, ok, fails, feed } = await desk.namespace();
     await feed(held).ok`create -f -`;
     await desk.cluster.ok`delete namespace ${namespace} --wait=false`;
@@ -137,7 +137,7 @@ describe('kubectl delete namespace', () => {
     await ok`wait --for=delete namespace/${namespace} --timeout=10s`;
   });
 
-  it('keeps the namespaces that a cluster cannot do without', async () => {
+  it('rejects deleting the default namespace', async () => {
     expect(await desk.cluster.fails`delete namespace default`).toBe(
       'Error from server (Forbidden): namespaces "default" is forbidden: this namespace may not be deleted\n',
     );

@@ -1,4 +1,4 @@
-// What kubectl learns about the server: kinds, versions, documentation, who one is, what one may, raw paths.
+// Tests kubectl's discovery, explain, auth and raw requests.
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
@@ -11,7 +11,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('kubectl api-resources', () => {
-  it('lists what is served, with short names, and each of it can be listed', async () => {
+  it('lists the served resources with short names, and each can be listed', async () => {
     const { ok } = desk.cluster;
     const table = await ok`api-resources`;
     for (const row of [
@@ -45,7 +45,7 @@ describe('kubectl api-resources', () => {
     );
   });
 
-  it('goes with the versions of each group', async () => {
+  it('is consistent with api-versions, version and cluster-info', async () => {
     const versions = (await desk.cluster.ok`api-versions`).trim().split('\n');
     for (const version of ['v1', 'apps/v1', 'autoscaling/v1', 'autoscaling/v2', 'batch/v1']) {
       expect(versions).toContain(version);
@@ -75,7 +75,7 @@ describe('kubectl explain', () => {
 });
 
 describe('kubectl auth', () => {
-  it('says who one is and what one may', async () => {
+  it("reports the user's identity and permissions", async () => {
     const { ok, feed } = desk.cluster;
     expect(JSON.parse(await ok`auth whoami -o json`)).toMatchObject({
       kind: 'SelfSubjectReview',
@@ -117,7 +117,8 @@ describe('kubectl get --raw', () => {
     }
     expect(await ok`get --raw ${'/readyz?verbose'}`).toMatch(/\[\+\]etcd ok\n[^]*check passed\n$/);
     expect(JSON.parse(await ok`get --raw /version`)).toMatchObject({ major: '1', minor: '36' });
-    const root = JSON.parse(await ok`get --raw /`) as { paths: string[] }; // as: looked into below
+    // Safe because the assertion below checks the field.
+    const root = JSON.parse(await ok`get --raw /`) as { paths: string[] };
     expect(root.paths).toEqual(expect.arrayContaining(['/api/v1', '/apis/apps/v1', '/metrics']));
     expect(JSON.parse(await ok`get --raw /openapi/v3`)).toHaveProperty(['paths', 'apis/apps/v1']);
     expect(JSON.parse(await ok`get --raw /openapi/v2`)).toHaveProperty('swagger', '2.0');
@@ -132,7 +133,7 @@ describe('kubectl get --raw', () => {
     }
   });
 
-  it('counts requests by what they asked for', async () => {
+  it('shows request counts by code, verb and scope in /metrics', async () => {
     const { ok, fails, feed } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     await fails`get pod missing`;
@@ -149,7 +150,7 @@ describe('kubectl get --raw', () => {
 });
 
 describe('kubectl cluster-info dump', () => {
-  it('writes out a namespace', async () => {
+  it('dumps a namespace', async () => {
     const { namespace, ok, feed, file } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     const folder = `${await file('dump', '')}.d`;

@@ -1,4 +1,5 @@
-// The real etcdctl against one server: short commands run to their end, long ones (watch, lock, elect) in the background.
+// Runs etcdctl against one server. Long-running commands (watch, lock, elect) run in the
+// background.
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import type { Script } from './scripts.js';
@@ -14,7 +15,7 @@ export class EtcdctlDesk {
   readonly #flags: readonly string[];
   readonly #running = new Set<Background>();
 
-  /** `flags` go before every command: certificates, a user. */
+  /** `flags` are passed to every command, for example certificates or a user. */
   constructor(endpoint: string, flags: readonly string[] = []) {
     this.endpoint = endpoint;
     this.#flags = flags;
@@ -26,9 +27,10 @@ export class EtcdctlDesk {
     const stderr: Buffer[] = [];
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
     child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
-    child.stdin.on('error', () => undefined); // it may end without reading
+    child.stdin.on('error', () => undefined); // The command may exit without reading stdin.
     child.stdin.end(input);
-    const [code] = (await once(child, 'close')) as [number | null]; // as: node's `close` event
+    // Safe because Node's `close` event carries the exit code.
+    const [code] = (await once(child, 'close')) as [number | null];
     return {
       code: code ?? -1,
       stdout: Buffer.concat(stdout).toString(),
@@ -36,7 +38,7 @@ export class EtcdctlDesk {
     };
   }
 
-  /** What a command that must work prints. */
+  /** Runs a command and returns its stdout. Throws if the command fails. */
   async expect(...args: readonly string[]): Promise<string> {
     const printed = await this.run(args);
     if (printed.code !== 0) {
@@ -55,7 +57,7 @@ export class EtcdctlDesk {
     await Promise.all([...this.#running].map((background) => background.stop()));
   }
 
-  /** One entry a step: what it printed, with what differs from server to server made equal. */
+  /** Runs a script and returns the normalized output of each step. */
   async play(script: Script): Promise<readonly string[]> {
     const known = new Map<string, string>();
     const pages: string[] = [];
@@ -83,7 +85,10 @@ export class EtcdctlDesk {
     });
   }
 
-  /** Ids are made of URLs and clocks, durations are measured; everything else must agree. */
+  /**
+   * Masks the values that differ between servers: IDs, which derive from URLs and clocks, and
+   * durations.
+   */
   #even({ code, stdout, stderr }: Printed): string {
     const errors = stderr.split('\n').filter((line) => /^Error/.test(line));
     return (
@@ -101,14 +106,15 @@ export class EtcdctlDesk {
         .replace(/attached keys\(\[(.*)\]\)/g, (_, list: string) =>
           list.split(' ').sort().join(' '),
         )
-        // An id holds the second it was made in: the same member added twice is one or the other.
+        // A member ID depends on the second of its creation, so adding a member twice gives either
+        // error.
         .replace(/member ID already exist|Peer URLs already exists/, '<already there>')
         .replace(/ {2,}/g, ' ')
     );
   }
 }
 
-/** Members are listed by id, and ids differ from server to server. */
+/** Sorts a member list, which is ordered by IDs that differ between servers. */
 const inOrder = (page: string): string =>
   page
     .split('\n')
@@ -121,7 +127,7 @@ const inOrder = (page: string): string =>
     .sort()
     .join('\n');
 
-/** A command that goes on until it is stopped. */
+/** A command that runs until it is stopped. */
 export class Background {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<unknown>;
@@ -144,19 +150,19 @@ export class Background {
     this.#child.stdin.write(text);
   }
 
-  /** Resolves with everything printed so far, once `pattern` is in it. */
+  /** Resolves with the output so far once it matches `pattern`. */
   async printed(pattern: RegExp): Promise<string> {
     while (!pattern.test(this.#output)) {
       const more = new Promise<void>((resolve) => (this.#wake = resolve));
       const ended = await Promise.race([more.then(() => false), this.#closed.then(() => true)]);
       if (ended && !pattern.test(this.#output)) {
-        throw new Error(`it ended before it printed ${String(pattern)}: ${this.#output}`);
+        throw new Error(`etcdctl exited before printing ${String(pattern)}: ${this.#output}`);
       }
     }
     return this.#output;
   }
 
-  /** As Ctrl-C. */
+  /** Sends SIGINT and returns the output. */
   async stop(): Promise<string> {
     this.#child.kill('SIGINT');
     await this.#closed;

@@ -1,5 +1,5 @@
-// etcdctl commands that go on: watches, locks, elections, renewed leases, mirrors. The same expectations hold for a real
-// etcd, so each case runs against both.
+// Tests long-running etcdctl commands: watches, locks, elections, lease keep-alives and mirrors.
+// Each case runs against both frontdesk and etcd.
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
@@ -11,7 +11,7 @@ const programs = [
 ] as const;
 
 for (const [name, program] of programs) {
-  describeWithEtcd(`etcdctl following ${name}`, () => {
+  describeWithEtcd(`long-running etcdctl commands against ${name}`, () => {
     let server: EtcdProcess;
     let desk: EtcdctlDesk;
 
@@ -32,7 +32,7 @@ for (const [name, program] of programs) {
       return answer.header.revision;
     };
 
-    test('watch from a revision: history, then what comes', async () => {
+    test('watch from a revision prints past and then new events', async () => {
       const from = (await revision()) + 1;
       await desk.expect('put', 'w/1', 'one');
       await desk.expect('put', 'x/1', 'elsewhere');
@@ -59,7 +59,7 @@ for (const [name, program] of programs) {
       );
     });
 
-    test('watch of what was compacted ends with the reason', async () => {
+    test('watch from a compacted revision fails with the reason', async () => {
       await desk.expect('put', 'gone', '1');
       await desk.expect('put', 'gone', '2');
       const compacted = await revision();
@@ -71,11 +71,12 @@ for (const [name, program] of programs) {
       expect(code).toBe(5);
     });
 
-    test('watch -i takes several watches and tells progress', async () => {
+    test('watch -i runs several watches and reports progress', async () => {
       const from = (await revision()) + 1;
       await desk.expect('put', 'i/1', 'one');
       await desk.expect('put', 'j/1', 'two');
-      // One after the other: etcdctl prints an event in several pieces, and two watches at once mix theirs.
+      // Start the watches in sequence, because etcdctl interleaves the output of concurrent
+      // watches.
       const watch = desk.background('watch', '-i');
       watch.write(`watch --rev=${from} i/1\n`);
       await watch.printed(/PUT\ni\/1\none\n/);
@@ -86,11 +87,11 @@ for (const [name, program] of programs) {
       await watch.stop();
     });
 
-    test('a lock is held by one; the next one waits', async () => {
+    test('a second lock request waits until the first is released', async () => {
       const first = desk.background('lock', 'door');
       await first.printed(/^door\/[0-9a-f]+\n/);
       const second = desk.background('lock', 'door');
-      // The second one's key is there: it waits in line.
+      // Wait until the second client has written its key and is queued.
       while ((await desk.expect('get', '--prefix', 'door/', '--keys-only')).split('\n').length < 4);
       await first.stop();
       await second.printed(/^door\/[0-9a-f]+\n/);
@@ -115,7 +116,7 @@ for (const [name, program] of programs) {
       await next.stop();
     });
 
-    test('a lease is renewed as long as it is asked for, and revoking it deletes its keys', async () => {
+    test('keep-alive renews a lease, and its keys are deleted when it expires', async () => {
       const granted = await desk.expect('lease', 'grant', '2');
       const id = /lease (\w+) granted/.exec(granted)?.[1] ?? '';
       await desk.expect('put', 'kept', 'x', `--lease=${id}`);
@@ -125,7 +126,7 @@ for (const [name, program] of programs) {
       const watch = desk.background('watch', 'kept', `--rev=${await revision()}`);
       await watch.printed(/PUT\nkept\nx\n/);
       await renewing.stop();
-      // Nobody renews it any more: it runs out.
+      // Without keep-alives, the lease expires.
       await watch.printed(/DELETE\nkept\n/);
       await watch.stop();
     });
@@ -133,7 +134,7 @@ for (const [name, program] of programs) {
 }
 
 describeWithEtcd('etcdctl between two clusters', () => {
-  test('make-mirror copies a cluster to another and follows it, both ways', async () => {
+  test('make-mirror copies existing keys and later changes in both directions', async () => {
     const [ours, theirs] = await Promise.all([
       EtcdProcess.start({ program: frontdeskEtcd }),
       EtcdProcess.start(),

@@ -1,14 +1,14 @@
-// The real etcdctl, the same commands against frontdesk and against a real etcd: what is printed must agree.
+// Runs the same etcdctl commands against frontdesk and etcd, and compares the output.
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeWithEtcd } from '../../support/describe-with-etcd.js';
 import { EtcdProcess, frontdeskEtcd } from '../../support/etcd-process.js';
 import { EtcdctlDesk } from './etcdctl-fixture.js';
 import { scripts } from './scripts.js';
 
-/** Every command of a user asks for a token, and bcrypt is slow on purpose. */
+/** Lowers the bcrypt cost, because every authenticated command requests a token. */
 const cheapHashes = ['--bcrypt-cost=4'];
 
-describeWithEtcd('etcdctl prints what it prints for a real etcd', () => {
+describeWithEtcd('etcdctl output matches that for etcd', () => {
   let servers: readonly EtcdProcess[] = [];
   let ours: EtcdctlDesk;
   let theirs: EtcdctlDesk;

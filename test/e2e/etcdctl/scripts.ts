@@ -1,10 +1,10 @@
-// What people type into etcdctl, as data: each script runs from start to end against two servers, and what is printed
-// must be the same. `$name` stands for what an earlier step captured.
+// Scripts of etcdctl commands that must print the same output against frontdesk and etcd. `$name`
+// refers to a value captured by an earlier step.
 
 export interface Step {
   readonly args: readonly string[];
   readonly input?: string;
-  /** The first group of the pattern, found in what is printed, is `$name` from here on. */
+  /** Captures the pattern's first group from the output as `$name` for later steps. */
   readonly capture?: { readonly name: string; readonly pattern: RegExp };
 }
 
@@ -13,7 +13,7 @@ export interface Script {
   readonly steps: readonly Step[];
 }
 
-/** Words are separated by blanks; `'a b'` is one word. */
+/** Splits a command line at whitespace. `'a b'` is one argument. */
 const words = (line: string): string[] =>
   [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
 
@@ -189,7 +189,7 @@ const leases: readonly Script[] = [
 
 const operations: readonly Script[] = [
   {
-    name: 'members of one',
+    name: 'members of a single-member cluster',
     steps: [
       remember('member list', 'self', /^(\w+), started/m),
       ...type(
@@ -212,7 +212,8 @@ const operations: readonly Script[] = [
         'member add second --learner --peer-urls=http://127.0.0.1:19',
         'member promote $learner',
         'member list',
-        // etcd 3.4 makes a voter of a learner here (a fault mended since), so the list is not looked at again.
+        // etcd 3.4 turns a learner into a voter here (a bug fixed later), so the list is not
+        // compared until the learner is removed.
         'member update $learner --peer-urls=http://127.0.0.1:29',
         'member remove $learner',
         'member remove $learner',
