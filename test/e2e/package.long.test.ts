@@ -37,7 +37,7 @@ beforeAll(async () => {
   const unpack = ['-xzf', archive.trim(), '--strip-components=1', '-C', 'node_modules/frontdesk'];
   await run('tar', unpack);
   await Promise.all(['js-yaml', 're2js'].map(link));
-});
+}, 120_000);
 afterAll(() => rm(project, { recursive: true }));
 
 const namespacesOf = `

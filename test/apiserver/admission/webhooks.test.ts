@@ -1,5 +1,6 @@
 // Tests admission webhooks end to end, with a real webhook server and a cluster.
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { Socket } from 'node:net';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type Cluster } from '../../../apiserver/index.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
 
@@ -191,13 +192,21 @@ it('resolves a Service through manually created Endpoints', async () => {
   await admin.create(configuration('Validating', { clientConfig, timeoutSeconds: 1 }));
   const none = 'no endpoints available for service "written"';
   await expect(admin.create(configMap('a'))).rejects.toThrow(none);
-  // This address is reserved for documentation (RFC 5737), so the call fails.
+  // Endpoints cannot name a loopback address, so the connection is intercepted before it is made.
   const subsets = [{ addresses: [{ ip: '192.0.2.99' }], ports: [{ port: 9443 }] }];
   await admin.create({ apiVersion: 'v1', kind: 'Endpoints', metadata: named, subsets });
-  await expect(admin.create(configMap('a'))).rejects.toMatchObject({
-    code: 500,
-    message: expect.not.stringContaining(none),
+  const connect = jest.spyOn(Socket.prototype, 'connect').mockImplementation(function () {
+    this.connecting = true;
+    setImmediate(() => this.destroy(new Error('intercepted')));
+    return this;
   });
+  try {
+    await expect(admin.create(configMap('a'))).rejects.toMatchObject({ code: 500 });
+    const [{ host, port }] = connect.mock.calls[0].flat();
+    expect(`${host}:${port}`).toBe('192.0.2.99:9443');
+  } finally {
+    connect.mockRestore();
+  }
 });
 
 describe('a webhook is not called', () => {
