@@ -1,6 +1,6 @@
-// Codec: objects <-> stored bytes <-> served bytes. Stored: compact JSON in a fixed head
-// (`{"kind":..,"apiVersion":..,"metadata":{`) without resourceVersion. Served: the same bytes with the
-// resourceVersion slipped in after the head, so that a read never parses or prints an object.
+// Converts between objects, stored bytes and served bytes. Stored bytes are compact JSON with a
+// fixed prefix (`{"kind":..,"apiVersion":..,"metadata":{`) and no resourceVersion. Served bytes
+// insert the resourceVersion after that prefix, so a typical read neither parses nor serializes.
 import {
   isJsonObject,
   type JsonObject,
@@ -14,7 +14,7 @@ import { sharedText } from '../apimachinery/json/interned.js';
 import { decodeStoredProtobuf, isProtobuf } from './stored-protobuf.js';
 import { asReadNow, unreadable } from './decryption-state.js';
 
-/** What a served kind's objects look like in the store and on the wire. */
+/** Describes a kind's stored and served representations. */
 export interface ObjectForm {
   readonly apiVersion: string;
   readonly kind: string;
@@ -22,24 +22,26 @@ export interface ObjectForm {
   readonly storedKind: string;
   /** Converts an object that kube-apiserver stored in another version than `storedApiVersion`. */
   readonly upgrade?: (object: KubeObject) => KubeObject;
-  /** Only when the stored form is another version. */
+  /** Set only if the storage version differs from the served version. */
   readonly fromStored?: (object: KubeObject, instead?: InsteadOfCopies) => KubeObject;
-  /** In place, of what is stored as it is served; false: it was all right, so its bytes may be served. */
+  /**
+   * Prunes and defaults a stored object in place. Returns false if its bytes can be served as is.
+   */
   readonly repair?: (object: KubeObject, instead?: InsteadOfCopies) => boolean;
   /** Adds the zero values that a stored object lacks, in place. Returns whether any was missing. */
   readonly fillZeros?: (object: KubeObject) => boolean;
   readonly toStored?: (object: KubeObject) => KubeObject;
-  /** In place: takes away what only other versions know. */
+  /** Removes, in place, the fields that only other versions have. */
   readonly trim?: (object: KubeObject) => void;
-  /** What was stored in another version is served in that one: whoever asks has it converted. */
+  /** Serves objects in the version they were stored in, for the caller to convert. */
   readonly keepsVersion?: boolean;
-  /** A new object gets more when it is read: the default of a status that nobody has written. */
+  /** Whether reading a new object adds fields, such as the default of an unset status. */
   readonly completesNew?: boolean;
-  /** What defaults add to an object, as far as is known. */
+  /** Estimates the bytes that defaults add to an object. */
   readonly addedBytes?: () => number;
 }
 
-/** Go's field order, so that raw output reads as people know it. */
+/** Go's field order, so that raw output looks like kube-apiserver's. */
 const metadataOrder = [
   'name',
   'generateName',
@@ -72,7 +74,7 @@ export class Codec {
     this.isSameForm = form.fromStored === undefined && this.storedHead.equals(this.servedHead);
   }
 
-  /** Where `metadata`'s first member begins in served bytes. */
+  /** Returns the offset of the first metadata field in served bytes. */
   metadataStart(bytes: Uint8Array): number {
     return this.isServedForm(bytes) ? this.servedHead.length : metadataSpans(bytes).metadata[0] + 1;
   }
@@ -82,13 +84,15 @@ export class Codec {
     return this.form.keepsVersion !== true || startsWith(bytes, this.servedHead);
   }
 
-  /** False: written in another version than the one written now, so even an update that changes nothing rewrites it. */
+  /**
+   * Returns false if the value is not in the storage version, so that a no-op update rewrites it.
+   */
   isStoredForm(value: Uint8Array): boolean {
     if (startsWith(value, this.storedHead)) return true;
     return isProtobuf(value) && parseStored(value).apiVersion === this.form.storedApiVersion;
   }
 
-  /** How long its served bytes will be, as far as is known: work on an object is work on these. */
+  /** Estimates the size of the served bytes, which determines the cost of processing the object. */
   servedBytes(value: Uint8Array): number {
     return value.length + (this.form.addedBytes?.() ?? 0);
   }
@@ -98,7 +102,7 @@ export class Codec {
     return bytesOf(ordered(this.toStored(object)));
   }
 
-  /** Stored bytes -> served object, with its resourceVersion. `instead`: of copies of large defaults. */
+  /** Converts stored bytes to a served object. `sharing` avoids copying large defaults. */
   decode(value: Uint8Array, revision: number, instead?: InsteadOfCopies): KubeObject {
     const stored = this.upgraded(parseStored(value));
     const object = this.isSameForm ? stored : this.fromStored(stored, instead);
@@ -108,7 +112,7 @@ export class Codec {
     return object;
   }
 
-  /** What would be read of it, had it been written: the stored version may not know all of it. */
+  /** Round-trips an object through the storage version, which may lack some of its fields. */
   readBack(object: KubeObject): KubeObject {
     if (this.isSameForm) return object;
     const read = this.decode(this.encode(object), 0);
@@ -116,7 +120,7 @@ export class Codec {
     return read;
   }
 
-  /** In place, what has just been made: whoever made it gets what everybody will read. False: it was all there. */
+  /** Adds read-time defaults to a new object in place. Returns whether it changed the object. */
   completeNew(object: KubeObject): boolean {
     return this.form.completesNew === true && this.form.repair?.(object) === true;
   }
@@ -139,7 +143,7 @@ export class Codec {
       : this.finishWritten(value, revision);
   }
 
-  /** The same of what this server has just written, which needs no repair. */
+  /** Like `finish`, for a value that this server has just written and that needs no repair. */
   finishWritten(value: Uint8Array, revision: number): Uint8Array {
     const head = this.servedHead;
     // kube-apiserver ends its JSON with a newline, which must not get into a watch event.
@@ -150,13 +154,13 @@ export class Codec {
       return this.print(this.decode(value, revision, gaps), revision, gaps);
     }
     const version = `"resourceVersion":"${revision}",`;
-    // Not from node's pool: these bytes live long, and each would keep a whole slab with them.
+    // Avoid Node's buffer pool, because these long-lived bytes would retain a whole slab.
     const length = value.length + version.length;
     const bytes = Buffer.allocUnsafeSlow(length + 1);
     bytes.set(head, 0);
     bytes.write(version, head.length, 'latin1');
     bytes.set(value.subarray(head.length), head.length + version.length);
-    // The newline that an answer ends with stands ready behind them (apiserver/http/response/json-body.ts).
+    // Reserve the trailing newline that a response ends with (see http/response/json-body.ts).
     bytes[length] = newline;
     return bytes.subarray(0, length);
   }
@@ -227,14 +231,14 @@ function parseStored(stored: Uint8Array): KubeObject {
   }
 }
 
-/** The fields that a new object's creator owns are half of its text, and the same for most objects of a kind. */
+/** Serializes an object. A new object's managedFields are half its size and usually interned. */
 function bytesOf(object: KubeObject): Uint8Array {
   const [entry, ...others] = object.metadata.managedFields ?? [];
   const fields = entry?.fieldsV1 === undefined ? undefined : sharedText(entry.fieldsV1);
   if (fields === undefined || others.length > 0) return encoder.encode(stringifyJson(object));
   const managedFields = [{ ...entry, fieldsV1: {} }];
   const text = stringifyJson({ ...object, metadata: { ...object.metadata, managedFields } });
-  // Metadata comes first, and nothing else in it can look so: inside a text the quotes are escaped.
+  // The first match is the right one: metadata comes first, and quotes in strings are escaped.
   const gap = '"fieldsV1":{}';
   const at = text.indexOf(gap) + gap.length - 2;
   return encoder.encode(text.slice(0, at) + fields + text.slice(at + 2));
@@ -253,7 +257,7 @@ function ordered(object: KubeObject): KubeObject {
   for (const name of metadataOrder) {
     if (metadata[name] !== undefined) sorted[name] = metadata[name];
   }
-  // The second spread adds what the order does not name; it does not move what is there.
+  // The second spread appends the remaining fields without reordering the sorted ones.
   return { kind, apiVersion, metadata: { ...sorted, ...metadata }, ...rest };
 }
 

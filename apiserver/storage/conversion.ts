@@ -1,9 +1,9 @@
-// An object whose version is converted by others on its way to the store and back (storage/object-store.ts).
+// Converts an object to and from its storage version through a conversion webhook.
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Codec } from './codec.js';
 
 export interface Conversion {
-  /** Of the version that is stored. */
+  /** The codec of the storage version. */
   readonly codec: Codec;
   readonly toStored: (object: KubeObject) => Promise<KubeObject>;
   readonly fromStored: (object: KubeObject) => Promise<KubeObject>;

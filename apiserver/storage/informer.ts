@@ -1,12 +1,12 @@
-// Informer: tells a controller of every object of one kind: first all there are, then each change in the step in which the
-// cache learns of it. When the cache loses its place (the store's watch broke, the kind's row was replaced), what it held is
-// compared with what there is now, so that nothing is missed, deletions included. It gives up only with its signal.
+// Notifies a controller of all objects of one kind, and then of each change, synchronously with the
+// cache. If the cache is reset (the store watch failed or the CRD changed), the old and new
+// contents are compared, so that no change or deletion is missed.
 import type { StoredEntry } from './cache/entry.js';
 import type { KnownEntries, WatchCache } from './cache/watch-cache.js';
 import { Slices } from '../../runtime/scheduler/work-budget.js';
 import { pause, type Clock } from '../../store/index.js';
 
-/** What has become of an object since it was last told; at least one of the two is there. */
+/** A change to an object since the last notification. At least one of the states is set. */
 export interface Told {
   readonly path: string;
   readonly before: StoredEntry | undefined;
@@ -14,19 +14,19 @@ export interface Told {
 }
 
 export interface Informed {
-  /** The kind's cache now; undefined: the kind is served no more. */
+  /** Returns the kind's current cache, or undefined if the kind is no longer served. */
   readonly cache: () => WatchCache | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly tell: (change: Told) => void;
-  /** What `tell` does with an object, in times the work of looking at it; absent: 1. */
+  /** The cost of `onChange` relative to reading the object. Defaults to 1. */
   readonly effort?: number;
 }
 
 export interface Informer {
-  /** Resolves when all there was at the start has been told. */
+  /** Resolves when all initial objects have been delivered. */
   readonly synced: Promise<void>;
-  /** Resolves when the signal has aborted, or the kind is served no more. */
+  /** Resolves when the signal aborts or the kind is no longer served. */
   readonly ended: Promise<void>;
 }
 
@@ -43,14 +43,14 @@ export function inform(request: Informed): Informer {
   return { synced, ended: follow(request, toldAll).finally(isSynced) };
 }
 
-/** What somebody wrote past the API may be no object, or none its controller can take: all others go on. */
+/** A value written directly to the store may be malformed, and must not block other objects. */
 const unlessUnfit =
   (tell: Informed['tell']): Informed['tell'] =>
   (change) => {
     try {
       tell(change);
     } catch {
-      // Nobody can control this one.
+      // Skip the object.
     }
   };
 
@@ -67,20 +67,20 @@ async function follow(asked: Informed, toldAll: () => void): Promise<void> {
     try {
       last = await followOnce(request, cache, last, toldAll);
     } catch {
-      // The cache cannot be loaded now: the store has no leader, or a moment's trouble.
+      // The cache cannot be loaded, for example because the store has no leader.
       await pause(clock, retryMs, signal);
     }
   }
 }
 
-/** What a cache held when it lost its place. */
+/** The contents of a cache when it was reset. */
 interface Last {
   readonly known: KnownEntries;
-  /** All of it had been told. */
+  /** Whether all of it had been delivered. */
   readonly isWhole: boolean;
 }
 
-/** From one list to the loss of the cache's place. */
+/** Lists and watches until the cache is reset. */
 async function followOnce(
   request: Informed,
   cache: WatchCache,
@@ -110,7 +110,7 @@ async function followOnce(
   return isWhole ? { known: held, isWhole } : { known: joined(last.known, held), isWhole };
 }
 
-/** Until the cache loses its place. An AbortSignal would make an error with its stack each time, and every kind has one of these. */
+/** Signals the end of a subscription. An AbortSignal would capture a stack trace for every kind. */
 class Following {
   isOver = false;
   readonly ended: Promise<void>;
@@ -135,7 +135,10 @@ interface Comparison {
   readonly following: Following;
 }
 
-/** Tells what differs from the last time, in slices; changes that come meanwhile tell themselves. False: not to the end. */
+/**
+ * Delivers the differences from the previous state incrementally. Concurrent changes are delivered
+ * by the subscription. Returns false if it was interrupted.
+ */
 async function compare(
   request: Informed,
   { cache, entries, last: { known, isWhole }, following }: Comparison,
@@ -172,7 +175,7 @@ const tellGone = ({ tell }: Informed, before: StoredEntry): void => {
   tell({ path: before.path, before, after: undefined });
 };
 
-/** What was told before a comparison that did not get to its end, and what the cache held then. */
+/** Merges the state before an interrupted resync with the cache's contents at the interruption. */
 function joined(told: KnownEntries, held: KnownEntries): KnownEntries {
   const all = new Map<string, StoredEntry>();
   for (const known of [told, held]) for (const entry of known.values()) all.set(entry.path, entry);

@@ -1,19 +1,19 @@
-// WriteQueues: who writes the same thing as others, one after another. A write is tried without asking; one that lost a
-// race stands in line for what it lost, and so does who comes while there is a line. Many writers of one object so cost
-// two tries each, not one for every other.
+// Per-key FIFO locks for contended writes. A write is first tried without a lock. It queues for a
+// key after losing a race on it, or if others are already queued. Concurrent writers of one object
+// therefore need at most two attempts each, instead of one per competitor.
 import { tooManyRequests } from '../apimachinery/api-error.js';
 
 const waitingMax = 10_000;
 
 export class WriteQueues {
-  /** By key: who waits behind the one whose turn it is. */
+  /** The waiters behind the current holder, by key. */
   readonly #waiting = new Map<string, (() => void)[]>();
 
   has(key: string): boolean {
     return this.#waiting.has(key);
   }
 
-  /** Undefined: nobody is before the caller. */
+  /** Acquires the lock. Returns undefined if it was free. */
   join(key: string): Promise<void> | undefined {
     const waiting = this.#waiting.get(key);
     if (waiting === undefined) {
@@ -31,7 +31,7 @@ export class WriteQueues {
   }
 }
 
-/** One writer's place in a queue. It stands in one at a time, so that no two wait for each other. */
+/** One writer's lock handle. It holds at most one lock at a time, which prevents deadlock. */
 export class Turn {
   readonly #queues: WriteQueues;
   #key: string | undefined;
@@ -44,12 +44,12 @@ export class Turn {
     return key !== this.#key && this.#queues.has(key);
   }
 
-  /** Waits for those who stand in line already. */
+  /** Acquires the lock only if it is already held. */
   async comeAfter(key: string): Promise<void> {
     if (this.#queues.has(key)) await this.take(key);
   }
 
-  /** True: others had their turn first. */
+  /** Acquires the lock, releasing any other. Returns true if it had to wait. */
   async take(key: string): Promise<boolean> {
     if (key === this.#key) return false;
     this.end();

@@ -1,10 +1,10 @@
-// Keys: where an object lies in the store. Two layouts: frontdesk's own (`/registry/<plural>/<namespace>/<name>`)
-// and a real cluster's, which departs from it for a few kinds. The row carries both paths.
+// Maps objects to storage keys. There are two layouts: frontdesk's own
+// (`/registry/<plural>/<namespace>/<name>`) and kube-apiserver's, which differs for a few kinds.
 import { ApiError } from '../apimachinery/api-error.js';
 
 export type StorageLayout = 'frontdesk' | 'kubernetes';
 
-/** The part of a Resource row that decides where its objects lie and how they are written. */
+/** The part of a resource descriptor that determines its storage path and version. */
 export interface StoredKind {
   readonly path: string;
   readonly kubernetesPath: string;
@@ -12,7 +12,7 @@ export interface StoredKind {
   readonly kind: string;
 }
 
-/** The part of a Resource row that keys need. */
+/** The part of a resource descriptor that is needed to build keys. */
 export interface KeyedResource {
   readonly scope: 'Namespaced' | 'Cluster';
   readonly storage: Pick<StoredKind, 'path' | 'kubernetesPath'>;

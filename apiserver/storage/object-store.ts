@@ -1,6 +1,6 @@
-// ObjectStore: writes objects under optimistic concurrency. The caller gives a function of the current object;
-// a lost race comes back with the newer one and the function runs again (in turn: key-locks.ts). What else must hold, or be written, goes
-// into the object's own transaction: preconditions.ts. So do claims (an IP, a port): two objects never hold one.
+// Writes objects with optimistic concurrency. The caller supplies a function of the current object,
+// which is rerun under a lock (key-locks.ts) after a lost race. Preconditions and allocations such
+// as IPs and ports are part of the same transaction, so two objects never hold the same one.
 import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { isFromLongAnswer } from '../apimachinery/json/large-value-marker.js';
@@ -33,11 +33,11 @@ import { doneFor, StoreError, type KeyValue, type Txn, type TxnResult } from '..
 
 export type { Outcome, StoredObject, Written } from './write-result.js';
 
-/** What an object is, as far as writing it goes. */
+/** Describes where and how one object is stored. */
 export interface ObjectPlace {
   readonly key: string;
   readonly codec: Codec;
-  /** Undefined: the codec knows the stored form. */
+  /** Undefined if the codec converts to the storage version itself. */
   readonly conversion?: Conversion;
   readonly group: string;
   readonly plural: string;
@@ -52,13 +52,13 @@ export interface ObjectPlace {
   ) => Promise<Guard | undefined>;
   /** The size of the object in a real cluster's etcd, for kinds that it stores as protobuf. */
   readonly protobufBytes?: ((object: KubeObject) => number) | undefined;
-  /** Where its writers stand in line, if others write it beside their own objects. Default: its key. */
+  /** The lock key, if writes also update a shared object. Defaults to the object's key. */
   readonly line?: string | undefined;
 }
 
 /**
- * What else is written with every change of an object, whoever makes it; `after` undefined: it goes. `guards`: what the change
- * rests on already.
+ * Returns the quota usage update to commit with a change. `after` is undefined for a deletion, and
+ * `guards` are the write's existing preconditions.
  */
 export type Ledger = (
   before: KubeObject | undefined,
@@ -66,13 +66,13 @@ export type Ledger = (
   guards: readonly Guard[],
 ) => Guard | undefined | Promise<Guard | undefined>;
 
-/** The outcome, if what it rests on still holds when it is written. */
+/** Attaches preconditions to an outcome. */
 export const guardedBy = (guards: readonly Guard[], outcome: Outcome): Outcome => ({
   ...outcome,
   guards,
 });
 
-/** `attempt` counts from 0; above 0 a race was lost, over the object or over a guard. */
+/** `attempt` counts from 0, and increases after a conflict on the object or a precondition. */
 export type ChangeFunction = (
   current: StoredObject | undefined,
   attempt: number,
@@ -80,15 +80,15 @@ export type ChangeFunction = (
 
 export interface WriteOptions {
   readonly dryRun: boolean;
-  /** Does not stand in line for the object: the caller does so already, or is too late once others were before. */
+  /** Skips the object's lock, because the caller holds it or would fail after waiting anyway. */
   readonly isInTurn?: boolean | undefined;
-  /** Whose id the trace tells of it by. */
+  /** The request ID, for tracing. */
   readonly request?: string | undefined;
-  /** Whose write it is. */
+  /** The user who makes the write. */
   readonly user?: string | undefined;
 }
 
-/** The watch caches, from which the next try decides: it must see at least what refused this one. */
+/** The watch caches. A retry waits until they reflect the write that caused the conflict. */
 export interface Followers {
   reached(revision: number): Promise<void>;
 }
@@ -99,7 +99,7 @@ interface AskedWrite {
   readonly options: WriteOptions;
 }
 
-/** Each lost one is somebody's success; kube-apiserver goes on until the request's time is up. */
+/** Each conflict means that another write succeeded. kube-apiserver retries until the timeout. */
 const attemptsMax = 10_000;
 const noValue = new Uint8Array();
 /** etcd's default limit of a request, which is what a real cluster's objects must fit in. */
@@ -121,7 +121,9 @@ export class ObjectStore {
     return (await this.look(place)).found;
   }
 
-  /** `make` runs again only when a guard or a claim was lost. 409 when the object exists. */
+  /**
+   * Throws 409 if the object exists. `make` is rerun only after a precondition or allocation fails.
+   */
   async create(
     place: ObjectPlace,
     make: (attempt: number) => Promise<GuardedWrite> | GuardedWrite,
@@ -146,7 +148,7 @@ export class ObjectStore {
     });
   }
 
-  /** For who reads and writes an object in steps of his own, too. */
+  /** Runs `work` with a lock handle, also for callers that do their own read-modify-write. */
   async inTurn<T>(work: (turn: Turn) => Promise<T>): Promise<T> {
     const turn = new Turn(this.queues);
     try {
@@ -176,7 +178,7 @@ export class ObjectStore {
       const after = outcome.type === 'put' ? outcome.object : undefined;
       const entered = place.ledger?.(current?.object, after, outcome.guards ?? []);
       const also = entered instanceof Promise ? await entered : entered;
-      // Who is fast enough to win each race would otherwise never let the line move.
+      // Queue behind waiting writers, or a fast writer that wins every race would starve them.
       if (also?.line !== undefined && turn.isBehindOthers(also.line)) {
         const now = await this.afterOthers(place, turn, also.line);
         const dated = (outcome.guards ?? []).filter((guard) => guard.renew !== undefined);
@@ -207,7 +209,7 @@ export class ObjectStore {
     throw tooManyRequests(`too many concurrent writes to ${place.plural} "${place.name}"`, 1);
   }
 
-  /** Waits for the writer's turn with what was lost. The result is the object as it is then. */
+  /** Acquires the lock on the conflicting key, and returns the current object. */
   private async nextTry(
     { place, options }: AskedWrite,
     turn: Turn,
@@ -226,7 +228,7 @@ export class ObjectStore {
     return found;
   }
 
-  /** The object as it is when it is the writer's turn, and the caches have seen what those before him wrote. */
+  /** Acquires the lock, waits for the caches to catch up, and returns the current object. */
   private async afterOthers(
     place: ObjectPlace,
     turn: Turn,
@@ -251,7 +253,7 @@ export class ObjectStore {
     return { found: found instanceof Promise ? await found : found, revision };
   }
 
-  /** A create that is only tried must still fail when the object is there. */
+  /** A dry-run create must still fail if the object exists. */
   private async refuseExisting(place: ObjectPlace): Promise<void> {
     if ((await this.read(place)) !== undefined) throw alreadyExists(place, place.name);
   }
@@ -259,7 +261,10 @@ export class ObjectStore {
 
 const lineOf = ({ line, key }: ObjectPlace): string => line ?? key;
 
-/** Undefined: all of it has to be decided anew. What was `entered` is, each time. */
+/**
+ * Renews stale preconditions, or returns undefined if the whole change must be rerun. `usage` is
+ * recomputed on every attempt anyway.
+ */
 async function renew(
   outcome: Outcome,
   dated: readonly Guard[],
@@ -273,7 +278,7 @@ async function renew(
   return { ...outcome, guards };
 }
 
-/** An update that changes nothing still moves an object to the version that is stored now. */
+/** Turns a no-op update into a write if the stored version or encryption key is outdated. */
 function settled(
   { codec }: ObjectPlace,
   current: StoredObject | undefined,
@@ -292,7 +297,7 @@ interface Write {
   readonly txn: Txn;
 }
 
-/** What is stored of it. */
+/** Returns the bytes to store. */
 function valueOf(
   { codec, conversion }: ObjectPlace,
   outcome: Write['outcome'],
@@ -328,7 +333,7 @@ function planWrite(
   return { outcome, value, guards, txn };
 }
 
-/** What is converted is answered as whoever reads it gets it: defaults of the stored version and all. */
+/** Converts the stored value back, so that the response matches a read, including its defaults. */
 async function asRead(place: ObjectPlace, write: Write, modRevision: number): Promise<Write> {
   const { outcome, value } = write;
   if (outcome.type === 'delete') return write;
@@ -336,7 +341,7 @@ async function asRead(place: ObjectPlace, write: Write, modRevision: number): Pr
   return { ...write, outcome: { ...outcome, object } };
 }
 
-/** So that the trace can tell of it, when it does. */
+/** Attaches the request ID for tracing. */
 const toldBy = (request: string | undefined, txn: Txn): Txn =>
   request === undefined ? txn : { ...txn, [doneFor]: request };
 
@@ -347,7 +352,7 @@ function refuseLost(losses: readonly Loss[], times: number): void {
   }
 }
 
-/** Reading it is a turn's work. */
+/** Decodes a large object in an event-loop iteration of its own. */
 async function largeStored(place: ObjectPlace, kv: KeyValue): Promise<StoredObject | undefined> {
   await laterTurn();
   const stored = await toStored(place, kv);
@@ -369,7 +374,7 @@ function toStored(
   }
   const rest = { revision, value, sizeBytes: codec.servedBytes(value) };
   if (conversion === undefined) return { object: read, ...rest };
-  // A webhook may make much of little.
+  // A conversion webhook may return a much larger object.
   return conversion.fromStored(read).then((object) => {
     const sizeBytes = isFromLongAnswer(object) ? Infinity : rest.sizeBytes;
     return { object, ...rest, sizeBytes };

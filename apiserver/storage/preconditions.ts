@@ -1,5 +1,5 @@
-// GuardedWrite: an object, and what else must be so, or be written, for it to be written: decided in one transaction,
-// on our store and on a real etcd alike. A cache may refuse a write early; what permits one is said here.
+// The preconditions and extra operations that commit in one transaction with an object, on the
+// built-in store and on etcd alike. A cache may reject a write early, but only these can permit it.
 import { invalidObject, type FieldError } from '../apimachinery/validation/field-error.js';
 import type { ApiError } from '../apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
@@ -7,7 +7,7 @@ import { stringifyJson } from '../apimachinery/json/json.js';
 import { encodeKey } from './store-keys.js';
 import { prefixEnd, type Compare, type Op, type Txn, type TxnResult } from '../../store/index.js';
 
-/** `revision`: of the key's last write as it was judged; 0: there is no such key. */
+/** Requires the key's mod revision to equal `revision`. 0 requires that the key does not exist. */
 export interface KeyCondition {
   readonly key: string;
   readonly revision: number;
@@ -23,13 +23,17 @@ export type Condition = KeyCondition | RangeCondition;
 
 export interface Guard {
   readonly conditions: readonly Condition[];
-  /** Happens with the write: changes to other keys than the object's. */
+  /** Writes to other keys that commit together with the object. */
   readonly also: readonly Op[];
-  /** `lost`: the conditions that no longer hold; `times`: how often this write has lost some. */
+  /** Decides whether to retry, given the failed conditions and the number of failures so far. */
   readonly lost: (lost: readonly Condition[], times: number) => 'retry' | ApiError;
-  /** Where those stand who write what `also` writes: while there is such a line, nobody goes past it. */
+  /**
+   * The lock key for the keys in `also`. While writers are queued on it, new ones must queue too.
+   */
   readonly line?: string | undefined;
-  /** Decides anew on what this guard is about, where all else about the write still holds. Throws to refuse it. */
+  /**
+   * Recomputes this precondition alone when the rest of the write is still valid. Throws to reject.
+   */
   readonly renew?: () => Guard | Promise<Guard>;
 }
 
@@ -38,24 +42,24 @@ export interface GuardedWrite {
   readonly guards: readonly Guard[];
 }
 
-/** What a decision was based on: it must still be what it was. Another try decides anew. */
+/** Requires that the inputs of a decision are unchanged, and retries the write otherwise. */
 export const unchanged = (...conditions: readonly Condition[]): Guard => ({
   conditions,
   also: [],
   lost: () => 'retry',
 });
 
-/** The part of resources' Claim that the store needs. */
+/** An allocation, such as a cluster IP or a node port, as the store needs it. */
 export interface HeldClaim {
   readonly key: string;
   readonly value: JsonObject;
   readonly taken: FieldError;
 }
 
-/** Lost claims before the loss is reported: somebody insists on the same address. */
+/** The number of allocation conflicts after which the error is returned to the client. */
 const claimAttemptsMax = 16;
 
-/** Takes what is wanted and not held yet, and gives up what is held and no longer wanted. */
+/** Acquires the allocations that are newly desired and releases those that no longer are. */
 export function claiming(
   owner: { readonly group: string; readonly kind: string; readonly name: string },
   held: readonly HeldClaim[],
@@ -90,8 +94,8 @@ const putOf = (key: string, value: JsonObject): Op => ({
 });
 
 /**
- * `revision`: of the object as it was read; 0: there was none. When anything does not hold, the answer tells what
- * (`lossesOf`).
+ * Builds the transaction. `revision` is the object's mod revision as read, or 0 if it did not
+ * exist. The failure branch reads what `findFailedPreconditions` needs.
  */
 export function guardedTxn(
   write: Op & { readonly key: Uint8Array },
@@ -113,7 +117,7 @@ export function guardedTxn(
   return { compare, success, failure };
 }
 
-/** Whether it holds, and a look at why not. */
+/** Returns the comparison for a condition, and a read that shows whether it failed. */
 function askAbout(condition: Condition): [Compare, Op] {
   const { revision } = condition;
   if ('key' in condition) {
@@ -136,7 +140,7 @@ export interface Loss {
   readonly lost: readonly Condition[];
 }
 
-/** Of a transaction that did not succeed: the guards that are to blame, if it was not the object itself. */
+/** Returns the preconditions that failed a transaction. It is empty if only the object changed. */
 export function lossesOf(guards: readonly Guard[], { responses }: TxnResult): Loss[] {
   let at = 0;
   return guards
@@ -151,6 +155,6 @@ export function lossesOf(guards: readonly Guard[], { responses }: TxnResult): Lo
     .filter(({ lost }) => lost.length > 0);
 }
 
-/** `found`: revision of the key that was looked at, or of one that was written too late. */
+/** `found` is the revision of the key or, for a range, of a key that was written too late. */
 const holds = (condition: Condition, found: number): boolean =>
   'key' in condition ? found === condition.revision : found === 0;

@@ -1,23 +1,23 @@
-// Timeline: when this server saw which revision, and who made the latest changes. The store counts revisions and knows no time, and
-// objects name only the programs that manage their fields: what is asked of the past by time or by user is answered from here, for as
-// long as it is remembered. Nothing of it is written anywhere.
+// An in-memory, bounded record of when this server saw each revision and which user wrote recent
+// ones. The store has no timestamps and objects name only field managers, so history queries by
+// time or user rely on it.
 import type { Clock } from '../../store/index.js';
 
 export interface Author {
   readonly user: string;
-  /** Since the epoch. */
+  /** Milliseconds since the epoch. */
   readonly atMs: number;
 }
 
 interface Moment {
-  /** Since the epoch. */
+  /** Seconds since the epoch. */
   readonly second: number;
-  /** What the store had reached when it was over. */
+  /** The store's revision at the end of that second. */
   revision: number;
 }
 
 const authorsMax = 10_000;
-/** Seconds in which something changed: a day of writing without a pause. */
+/** One sample per second with changes, which covers a day of continuous writes. */
 const momentsMax = 100_000;
 
 export class Timeline {
@@ -41,12 +41,12 @@ export class Timeline {
     for (const known of this.#authors.keys()) if (known > revision) this.#authors.delete(known);
   }
 
-  /** The store has come to this revision. */
+  /** Records that the store has reached this revision. */
   reached(revision: number): void {
     if (revision < this.revision) this.#forgetAfter(revision);
     const last = this.#moments.at(-1);
     const second = Math.floor(this.#clock.now() / 1000);
-    // A clock that was set back does not undo what was.
+    // Keep the samples ordered even if the clock goes backwards.
     if (last !== undefined && second <= last.second) last.revision = revision;
     else this.#moments.push({ second, revision });
     if (this.#moments.length > momentsMax) this.#moments = this.#moments.slice(momentsMax / 2);
@@ -63,27 +63,27 @@ export class Timeline {
     return this.#authors.get(revision);
   }
 
-  /** Since the epoch; before it nothing is known. */
+  /** The time of the oldest sample, in milliseconds since the epoch. */
   get beginMs(): number | undefined {
     const [first] = this.#moments;
     return first && first.second * 1000;
   }
 
-  /** What the store was at when that second was over; undefined: too long ago. */
+  /** Returns the revision at the end of that second, or undefined if it predates the record. */
   revisionAt(timeMs: number): number | undefined {
     const next = this.#place(({ second }) => second * 1000 > timeMs);
     return this.#moments[next - 1]?.revision;
   }
 
-  /** To the second; undefined: too long ago, or yet to come. */
+  /** Returns the time to the second, or undefined if the revision is too old or in the future. */
   timeOf(revision: number): number | undefined {
     const at = this.#place((moment) => moment.revision >= revision);
     const moment = this.#moments[at];
-    // The first one is where this server began, whenever that revision was written.
+    // The first sample marks when recording began, not when its revision was written.
     return at === 0 ? undefined : moment && moment.second * 1000;
   }
 
-  /** Of the first moment that `isLater`, as are all after it. */
+  /** Binary-searches for the index of the first sample that satisfies `isLater`. */
   #place(isLater: (moment: Moment) => boolean): number {
     let low = 0;
     let high = this.#moments.length;

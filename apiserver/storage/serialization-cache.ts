@@ -1,17 +1,19 @@
-// KeptBytes: long texts that can be made again from something much shorter, kept as long as there is room for them. A definition's
-// defaults make half a megabyte of each small object, and nobody pays for that with what he stores. Memory is the process's, so all
-// servers of one share the room.
+// A size-limited cache for serializations that are much larger than their source and can be
+// recomputed. CRD defaults can turn a small stored object into 500 KB, which the store's limits do
+// not account for. All servers in a process share the cache.
 
 export const keptBytesMax = 32 * 1024 * 1024;
 
-/** As most definitions' defaults are. */
+/** Growth below this is ignored. Most CRDs' defaults are smaller. */
 const grownBytesMin = 2048;
 
-/** Else what was made of `sourceBytes` is paid for by them, and may stay as long as they do. */
+/**
+ * Returns true if the bytes belong in the cache. Otherwise they may live as long as their source.
+ */
 export const isGrown = (bytes: number, sourceBytes: number): boolean =>
   bytes > 2 * sourceBytes + grownBytesMin;
 
-/** Undefined: there was no more room, it has to be made again. */
+/** A cache entry. `bytes` is undefined after eviction. */
 export interface KeptBytes {
   readonly bytes: Uint8Array | undefined;
 }
@@ -22,7 +24,7 @@ interface Kept {
 
 export class KeepingRoom {
   readonly #bytesMax: number;
-  /** In the order in which they were kept. */
+  /** In insertion order. */
   readonly #kept = new Set<Kept>();
   readonly #known = new WeakSet<Uint8Array>();
   #bytes = 0;
@@ -35,7 +37,10 @@ export class KeepingRoom {
     return this.#bytes;
   }
 
-  /** Nobody has stored these: they pay for nothing that is made of them. */
+  /**
+   * Returns true if the bytes came from this cache, so that data derived from them belongs here
+   * too.
+   */
   has(bytes: Uint8Array): boolean {
     return this.#known.has(bytes);
   }
@@ -57,7 +62,7 @@ export class KeepingRoom {
 
 export const keepingRoom = new KeepingRoom(keptBytesMax);
 
-/** Its bytes are made when somebody asks for them, and again once they had to go. */
+/** Returns lazily computed bytes that are recomputed after eviction. */
 export function remade(make: () => Uint8Array): { readonly bytes: Uint8Array } {
   let kept: KeptBytes | undefined;
   return {
@@ -71,7 +76,7 @@ export function remade(make: () => Uint8Array): { readonly bytes: Uint8Array } {
   };
 }
 
-/** Lines by their form. Those that are longer than `paidBytes` pay for stay only while there is room. */
+/** A watch event's encodings by format. Those much larger than `sourceBytes` can be evicted. */
 export class KeptLines {
   readonly #paidBytes: number;
   readonly #lines = new Map<string, KeptBytes>();

@@ -1,4 +1,5 @@
-// StoreAround: another store, passed on as it is. Who stands between the API and the store changes what he is there for.
+// Base class for KeyValueStore decorators. It delegates every method to the wrapped store, and
+// subclasses override the methods they need.
 import type {
   GrantedLease,
   KeyValueStore,

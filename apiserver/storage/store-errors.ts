@@ -1,9 +1,9 @@
-// The one place where the store's failures become API errors. Reasons and codes are those a real API server
-// gives for the same etcd error; anything a retry can cure says so with retryAfterSeconds.
+// Maps store errors to the API errors that kube-apiserver returns for the same etcd errors.
+// Retryable errors set retryAfterSeconds.
 import { ApiError, entityTooLarge } from '../apimachinery/api-error.js';
 import { StoreError } from '../../store/index.js';
 
-/** Why the store has had no leader for a while, for the client: trying again at once is no use. */
+/** Explains a prolonged loss of quorum, for which an immediate retry is pointless. */
 export class NoMajority extends Error {}
 
 export function toApiError(error: unknown): unknown {
@@ -14,7 +14,7 @@ export function toApiError(error: unknown): unknown {
         cause: error,
       });
     case 'request-too-large':
-    case 'too-many-ops': // a Service with very many ports: each is claimed in its transaction
+    case 'too-many-ops': // For example, a Service with very many node ports to allocate.
       return entityTooLarge(`Request entity too large: ${error.message}`);
     case 'no-leader':
     case 'leader-changed':
@@ -43,7 +43,7 @@ export function toApiError(error: unknown): unknown {
 }
 
 function unavailable(error: StoreError): ApiError {
-  // Without retryAfterSeconds kubectl ends; with it, it tries for a minute and a half.
+  // Omit retryAfterSeconds, with which kubectl would keep retrying for 90 seconds.
   if (error.cause instanceof NoMajority)
     return new ApiError(503, 'ServiceUnavailable', error.cause.message, { cause: error });
   return new ApiError(503, 'ServiceUnavailable', error.message, {
@@ -52,7 +52,7 @@ function unavailable(error: StoreError): ApiError {
   });
 }
 
-/** Awaits a store call and rethrows its failure as the API's. */
+/** Awaits a store call and rethrows a StoreError as an ApiError. */
 export async function guarded<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;

@@ -1,4 +1,4 @@
-// Keys as bytes and back. Names may hold any character, so keys are UTF-8.
+// Converts keys between strings and bytes. Names may contain any character, so keys are UTF-8.
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 

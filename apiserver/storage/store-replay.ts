@@ -1,5 +1,5 @@
-// Replay: the changes of one kind since a revision that the in-memory history has forgotten, read from the
-// store's own history. Throws StoreError 'compacted' when the store has forgotten it too.
+// Replays a kind's changes from the store's MVCC history once the in-memory history has evicted
+// them. Throws StoreError 'compacted' if the store has compacted them too.
 import { StoredEntry, type EntryReader } from './cache/entry.js';
 import { Change } from './cache/event-history.js';
 import { decodeKey, encodeKey } from './store-keys.js';
@@ -9,11 +9,11 @@ export interface ReplaySource {
   readonly store: KeyValueStore;
   readonly prefix: string;
   readonly reader: EntryReader;
-  /** Watches that read the same history share what is made of it. */
+  /** Lets watches that replay the same events share the resulting changes. */
   readonly shared: WeakMap<WatchEvent, Change>;
 }
 
-/** Gets whole revisions; `reached`: everything up to it has been given. */
+/** Receives whole revisions. Every change up to `reached` has been delivered. */
 export type ReplayVisitor = (
   changes: readonly Change[],
   reached: number,

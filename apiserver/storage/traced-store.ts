@@ -1,4 +1,4 @@
-// What a write asks of the store, where somebody can see it, and hold it there.
+// Wraps a store so that write transactions can be traced and paused at a breakpoint.
 import { doneFor, type KeyValueStore, type Obstacles, type Tracer } from '../../store/index.js';
 
 /** The part of a store that objects are written through. */

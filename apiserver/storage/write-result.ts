@@ -1,4 +1,4 @@
-// What comes of a write: what was decided (Outcome), what is answered (Written), and its bytes.
+// The decision of a write (Outcome) and its result with the response bytes (WriteResult).
 import { ApiError } from '../apimachinery/api-error.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Codec } from './codec.js';
@@ -9,18 +9,18 @@ export interface StoredObject {
   readonly revision: number;
   /** Stored bytes. */
   readonly value: Uint8Array;
-  /** Of the object, whose defaults may not be stored. */
+  /** The estimated served size, including defaults that are not stored. */
   readonly sizeBytes: number;
 }
 
 export type Outcome =
-  /** `object` of a deletion: what the reply shows as the last state. */
+  /** For a deletion, `object` is the last state that the response shows. */
   | {
       readonly type: 'put' | 'delete';
       readonly object: KubeObject;
       readonly guards?: readonly Guard[];
     }
-  /** `guards`: it is written all the same when it lies there in another version. */
+  /** `guards` apply if the object is rewritten anyway, to update its storage version. */
   | {
       readonly type: 'unchanged';
       readonly object?: KubeObject;
@@ -35,10 +35,10 @@ export interface Written {
   readonly revision: number | undefined;
 }
 
-/** How it is printed. */
+/** Describes how the response is serialized. */
 interface Printed {
   readonly codec: Codec;
-  /** What is stored is no text of this version. */
+  /** Set if the stored bytes are in another version and cannot be served directly. */
   readonly conversion?: unknown;
 }
 
@@ -53,7 +53,7 @@ export function written(
 ): Written {
   const { object } = outcome;
   if (outcome.type === 'delete') {
-    // Printed when it is asked for: controllers delete many objects and look at none.
+    // Serialize lazily, because controllers delete many objects without reading the response.
     const print = (): Uint8Array => codec.print(object, revision);
     return {
       type: 'deleted',

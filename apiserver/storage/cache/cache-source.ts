@@ -1,15 +1,15 @@
-// What the cache of one kind is made from: the feed all caches share, the kind, and limits.
+// The inputs of one kind's watch cache: the shared store watch, the kind and the limits.
 import type { EntryReader } from './entry.js';
 import type { Codec } from '../codec.js';
 import type { Slices } from '../../../runtime/scheduler/work-budget.js';
 import type { Clock, KeyValueStore, Tracer } from '../../../store/index.js';
 
-/** What all caches share: the loop that feeds them. */
+/** The store watch that feeds all caches. */
 export interface CacheSource {
   readonly store: KeyValueStore;
   readonly clock: Clock;
   readonly trace: Tracer;
-  /** For all who look at many objects: together they take no longer in one turn than one alone. */
+  /** The work budget that all bulk scans share in each event-loop iteration. */
   readonly slices: Slices;
   /** Every event up to this revision has been applied to every loaded cache. */
   readonly revision: number;

@@ -32,7 +32,7 @@ export function decodeContinue(prefix: string, token: string): ContinuePoint {
   if (typeof start !== 'string' || start === '') {
     throw invalidToken(`continue key is not valid: encoded start key empty (version ${version})`);
   }
-  // Defends against a token that climbs out of its prefix; every segment must be an ordinary one.
+  // Reject path traversal, so that a token cannot escape its prefix.
   const segments = (start.startsWith('/') ? start.slice(1) : start).split('/');
   if (segments.some((segment) => segment === '' || segment === '.' || segment === '..')) {
     throw invalidToken(`continue key is not valid: ${start}`);
@@ -49,7 +49,7 @@ function parseToken(token: string): { v?: unknown; rv?: unknown; start?: unknown
     const parsed: unknown = JSON.parse(Buffer.from(token, 'base64url').toString());
     if (typeof parsed === 'object' && parsed !== null) return parsed;
   } catch {
-    // Falls through: what is wrong inside the token is nobody's business but ours.
+    // Fall through, because the token's internals are not reported to clients.
   }
   throw invalidToken('continue key is not valid: invalid character in token');
 }

@@ -1,23 +1,22 @@
-// EntryTable: the objects of one kind by path (`namespace/name` or `name`), in key order, as lists want them. A map beside the
-// tree answers for a single one: on the way down the tree a dozen long texts that begin alike are compared, which took a
-// twentieth of a get.
+// The objects of one kind by path (`namespace/name` or `name`). A B-tree keeps them in key order
+// for lists. A Map serves single lookups, because comparing long similar keys took 5% of a GET.
 import sortedBtree from 'sorted-btree';
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js';
 import type { StoredEntry } from './entry.js';
 
 const { default: BTree } = sortedBtree;
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-/** As many as the package takes when it is not told. */
+/** The default node size of sorted-btree. */
 const nodeSizeMax = 32;
 
 export class EntryTable {
   readonly #byPath = new Map<string, StoredEntry>();
   #inOrder = new BTree<string, StoredEntry>(undefined, compare, nodeSizeMax);
 
-  /** Puts in what the store gave in one page: into an empty table in one go, which takes a fifth of the time. */
+  /** Adds one page of entries. An empty table is bulk-loaded, which is five times faster. */
   load(entries: readonly StoredEntry[]): void {
     const paths = entries.map(({ path }) => path);
-    // The store orders by bytes, which is another order for what can be no object's name.
+    // The store's byte order can differ from JavaScript's for keys that are not valid names.
     const isInOrder = paths.every((path, at) => at === 0 || (paths[at - 1] ?? '') < path);
     if (this.#byPath.size > 0 || !isInOrder) {
       for (const entry of entries) this.set(entry.path, entry);
@@ -40,7 +39,7 @@ export class EntryTable {
     if (this.#byPath.delete(path)) this.#inOrder.delete(path);
   }
 
-  /** Of a namespace; it is counted no further than `max`. */
+  /** Counts the objects in a namespace, stopping at `max`. */
   count(namespace: string | undefined, max: number): number {
     if (namespace === undefined) return Math.min(this.#byPath.size, max);
     let count = 0;

@@ -1,9 +1,12 @@
-// StoredEntry: one object in the watch cache. The finished bytes, labels and selectable fields are each made
-// on first use: a list without selectors never parses, a kind nobody reads never finishes a byte. Finished bytes take
-// the place of the stored ones, unless defaults have made far more of them: those are made again when they are needed.
+// One object in the watch cache. Its served bytes, labels and selectable fields are computed
+// lazily. The served bytes replace the stored bytes, unless defaults make them much larger; then
+// they go in the SerializationCache and are recomputed after eviction.
 import { parseOwnJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
-import { metadataText, textWithoutManagedFields } from '../../apimachinery/json/metadata-offsets.js';
+import {
+  metadataText,
+  textWithoutManagedFields,
+} from '../../apimachinery/json/metadata-offsets.js';
 import type { Codec } from '../codec.js';
 import { isGrown, keepingRoom, type KeptBytes } from '../serialization-cache.js';
 import { largeBytes } from '../../../runtime/scheduler/yield.js';
@@ -26,10 +29,10 @@ export class StoredEntry implements CacheEntry {
   private readonly reader: EntryReader;
   /** See `Codec.finish`. */
   private readonly isRecent: boolean;
-  /** Stored bytes until somebody asks for the finished ones; then dropped. */
+  /** The stored bytes, released once the served bytes are computed. */
   private value: Uint8Array | undefined;
   private finished: Uint8Array | undefined;
-  /** The same if they have grown: then the stored ones stay. */
+  /** The served bytes if they are much larger than the stored bytes, which are then retained. */
   private grown: KeptBytes | undefined;
   private labelsFound: Readonly<Record<string, string>> | undefined;
   private shared: WeakRef<KubeObject> | undefined;
@@ -53,32 +56,33 @@ export class StoredEntry implements CacheEntry {
     return this.finished ?? this.grown?.bytes ?? this.finish();
   }
 
-  /** Finished bytes: as many as there are, or will be as far as is known. */
+  /** The size of the served bytes, estimated if they are not computed yet. */
   get sizeBytes(): number {
     if (this.finished !== undefined) return this.finished.length;
     return this.value === undefined ? 0 : this.reader.codec.servedBytes(this.value);
   }
 
-  /** What it keeps in memory for itself. */
+  /** The bytes that this entry retains in memory. */
   get keptBytes(): number {
     return (this.finished ?? this.value)?.length ?? 0;
   }
 
-  /** Once it is finished. */
+  /** Only meaningful once the served bytes have been computed. */
   get isGrown(): boolean {
     return this.grown !== undefined;
   }
 
-  /** Finished or not: whoever only looks for a word in a large object need not have it finished. */
+  /** The object's JSON, in stored or served form. Use it to search a large object cheaply. */
   get text(): Uint8Array {
     const bytes = this.finished ?? this.value;
     const isReady = bytes !== undefined && this.sizeBytes > largeBytes && bytes[0] === openingBrace;
     return isReady ? bytes : this.bytes;
   }
 
-  /** Without managed fields. Nothing else of the object is parsed. */
+  /** Parses only the metadata, without managedFields. */
   get metadata(): ObjectMeta {
-    return parseOwnJson(metadataText(this.text)) as ObjectMeta; // as: an object's
+    // Safe because the text is an object's metadata.
+    return parseOwnJson(metadataText(this.text)) as ObjectMeta;
   }
 
   get labels(): Readonly<Record<string, string>> {
@@ -109,8 +113,8 @@ export class StoredEntry implements CacheEntry {
   }
 
   /**
-   * One for all who ask in the same turn of the event loop, or soon after: nobody may change it. A definition of a
-   * megabyte is looked at by many.
+   * Returns a weakly cached object that the caller must not mutate. Sharing it avoids parsing a
+   * megabyte-sized CRD once for each of its many readers.
    */
   read(): KubeObject {
     const known = this.shared?.deref();
@@ -120,9 +124,9 @@ export class StoredEntry implements CacheEntry {
     return object;
   }
 
-  /** A fresh copy each time: the caller may change it, unless large defaults are to be `shared`. */
+  /** Returns a fresh copy. The caller may mutate it, unless large defaults are `shared`. */
   parse(instead?: 'shared'): KubeObject {
-    // Safe because finished bytes are those of an object.
+    // Safe because the served bytes are a serialized object.
     if (this.value === undefined) return parseOwnJson(decoder.decode(this.bytes)) as KubeObject;
     try {
       return this.reader.codec.decode(this.value, this.revision, instead);
@@ -157,7 +161,8 @@ export class StoredEntry implements CacheEntry {
     const { bytes } = this;
     const object = this.isGrown
       ? this.read()
-      : (parseOwnJson(textWithoutManagedFields(bytes)) as KubeObject); // as: finished bytes are an object's
+      : // Safe because the served bytes are a serialized object.
+        (parseOwnJson(textWithoutManagedFields(bytes)) as KubeObject);
     for (const [field, valueOf] of selectable) fields[field] = valueOf(object);
     return fields;
   }

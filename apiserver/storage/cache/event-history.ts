@@ -1,22 +1,22 @@
-// History: the recent events of one kind, oldest first, so that a watch may begin a little in the past. Bounded
-// by count and by bytes; what falls out is replayed from the store. An event makes its frames once, on demand.
+// The recent changes of one kind, oldest first, so that a watch can start from a recent revision.
+// It is bounded by count and bytes, and older changes are replayed from the store.
 import type { Codec } from '../codec.js';
 import { KeptLines, remade } from '../serialization-cache.js';
 import type { StoredEntry } from './entry.js';
 import type { CacheEntry, WatchFrameEvent } from './watch-cache-types.js';
 
 const overheadBytes = 300;
-/** Thousands of selectors may go over so many in one turn. */
+/** With at most this many labels, thousands of selectors can run in one event-loop iteration. */
 const fewLabels = 32;
 
-/** One change of one object: at least one of `before` and `after` is there. */
+/** One change to one object. At least one of `before` and `after` is set. */
 export class Change {
   readonly revision: number;
   /** `namespace/name` or `name`. */
   readonly path: string;
   readonly before: StoredEntry | undefined;
   readonly after: StoredEntry | undefined;
-  /** What it keeps in memory: both states, and a frame made of each. */
+  /** The retained memory: both states, plus a serialized event for each. */
   readonly sizeBytes: number;
   private readonly codec: Codec;
   private added: WatchFrameEvent | undefined;
@@ -39,12 +39,12 @@ export class Change {
     this.sizeBytes = 2 * stateBytes + at.path.length + overheadBytes;
   }
 
-  /** What a watcher goes over. */
+  /** The bytes charged to the work budget when a watcher processes this change. */
   get readBytes(): number {
     return 2 * ((this.before?.sizeBytes ?? 0) + (this.after?.sizeBytes ?? 0)) + overheadBytes;
   }
 
-  /** True: each selector that is asked about it may take long. */
+  /** True if evaluating a selector against this change may be slow. */
   get hasManyLabels(): boolean {
     this.isLabelled ??= [this.before, this.after].some(
       (entry) => entry !== undefined && Object.keys(entry.labels).length > fewLabels,
@@ -83,26 +83,26 @@ export const frame = (
   frames: new KeptLines(object.keptBytes ?? object.bytes.length),
 });
 
-/** The last change that was looked at; without a path: the last one of the revision. */
+/** The last change that a watcher processed. Without a path, it is the last of its revision. */
 export interface Seen {
   readonly revision: number;
   readonly path?: string | undefined;
 }
 
 /**
- * Changes stand at places, counted from the first there ever was: who reads it keeps a place and nothing else, and
- * sees when what he comes to was dropped.
+ * Changes are addressed by a position that counts from the first change ever added. A reader keeps
+ * only its position, and can tell when the change there has been evicted.
  */
 export class History {
-  /** Every change after this revision is here (and none at or before it that matters). */
+  /** The history contains every change after this revision. */
   private start: number;
-  /** Undefined before `head`: a dropped change holds no memory. */
+  /** Slots before `head` are cleared, so that evicted changes can be garbage-collected. */
   private changes: (Change | undefined)[] = [];
   private head = 0;
   private newest: Seen = { revision: 0 };
-  /** What who has not looked at the newest change has seen. */
+  /** The cursor of a watcher that has processed everything except the newest change. */
   beforeNewest: Seen = { revision: 0 };
-  /** The place of `changes[0]`. */
+  /** The position of `changes[0]`. */
   private offset = 0;
   private sizeBytes = 0;
   private readonly countMax: number;
@@ -134,22 +134,22 @@ export class History {
     }
   }
 
-  /** The place of the oldest change that is here. */
+  /** The position of the oldest retained change. */
   get first(): number {
     return this.offset + this.head;
   }
 
-  /** The place of the next one to happen. */
+  /** The position of the next change. */
   get end(): number {
     return this.offset + this.changes.length;
   }
 
-  /** Undefined: dropped, or still to happen. */
+  /** Returns undefined if the change was evicted or has not happened yet. */
   at(place: number): Change | undefined {
     return this.changes[place - this.offset];
   }
 
-  /** The first place above `revision`, which must not be below startRevision. */
+  /** Returns the first position after `revision`, which must be at least startRevision. */
   placeAfter(revision: number): number {
     let low = this.first;
     let high = this.end;

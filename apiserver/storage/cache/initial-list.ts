@@ -1,5 +1,5 @@
-// Loading a kind: all its objects as of one revision, page by page, so that a large kind does not hold the
-// store or this process up.
+// Loads all objects of a kind at one revision, in pages, so that a large kind blocks neither the
+// store nor the event loop.
 import { nextTurn } from '../../../runtime/scheduler/work-budget.js';
 import { guarded } from '../store-errors.js';
 import { encodeKey } from '../store-keys.js';
@@ -7,7 +7,7 @@ import { prefixEnd, type KeyValue, type KeyValueStore } from '../../../store/ind
 
 const pageSize = 2_000;
 
-/** Gives `take` one page after the other, in key order; returns the revision all of it is from. */
+/** Calls `onPage` for each page in key order, and returns the revision of the snapshot. */
 export async function loadKind(
   store: KeyValueStore,
   prefix: string,
@@ -24,7 +24,7 @@ export async function loadKind(
     const last = page.kvs.at(-1);
     if (!page.more || last === undefined) return revision;
     key = Uint8Array.of(...last.key, 0);
-    // A store in this process may have answered without one.
+    // Yield, because an in-process store may have responded without yielding.
     await nextTurn();
   }
 }

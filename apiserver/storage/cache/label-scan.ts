@@ -1,6 +1,5 @@
-// Labels straight from an object's bytes: label selectors look at every object of a kind, and parsing whole
-// objects for a few words of metadata costs forty times as much. Reads compact JSON; anything else is left to
-// the real parser.
+// Extracts labels from an object's bytes. Label selectors scan every object of a kind, and a full
+// parse costs 40 times as much. Only compact JSON is handled; callers fall back to the parser.
 
 const quote = 0x22;
 const backslash = 0x5c;
@@ -14,8 +13,8 @@ const closeBracket = 0x5d;
 const wanted = Buffer.from('"labels"');
 
 /**
- * `at`: right after `"metadata":{`. Undefined when the bytes are not what is expected here (white space, say);
- * an empty record when there are no labels.
+ * `at` is the offset after `"metadata":{`. Returns undefined for unexpected input such as
+ * whitespace, and an empty record if there are no labels.
  */
 export function scanLabels(bytes: Uint8Array, at: number): Record<string, string> | undefined {
   for (let from = at; from < bytes.length;) {
@@ -38,7 +37,8 @@ function isWanted(bytes: Uint8Array, from: number, end: number): boolean {
 
 function parseLabels(bytes: Uint8Array): Record<string, string> {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString();
-  return (JSON.parse(text) ?? {}) as Record<string, string>; // as: validated when it was written
+  // Safe because the labels were validated when they were written.
+  return (JSON.parse(text) ?? {}) as Record<string, string>;
 }
 
 /** `at` is the opening quote; the result is after the closing one. */
@@ -61,7 +61,7 @@ function skipValue(bytes: Uint8Array, at: number): number {
     }
     if (byte === openBrace || byte === openBracket) depth += 1;
     else if (byte === closeBrace || byte === closeBracket) {
-      if (depth === 0) return i; // the end of metadata, after a number or a literal
+      if (depth === 0) return i; // The end of the metadata, after a number or a literal.
       depth -= 1;
       if (depth === 0) return i + 1;
     } else if (byte === comma && depth === 0) return i;

@@ -53,7 +53,7 @@ export async function listPage(cache: WatchCache, query: ListQuery): Promise<Lis
   return fromCache(cache, query, prefix);
 }
 
-/** What a watch of a moment of the past begins with: its cache holds nothing. */
+/** Reads the initial state for a watch of a historical revision, whose cache is empty. */
 export async function standingState(
   cache: WatchCache,
   filter: WatchFilter,
@@ -151,7 +151,7 @@ async function fromStore(
     if (first !== undefined && page.length === 0 && !isContinued) throw first;
     for (const error of unreadable) onUnreadable?.(error);
   };
-  // Who asks for one name may know of no other: there is nothing behind its key, not even a number of them.
+  // A client may be authorized for one name only, so other keys must not even be counted.
   const only = name === undefined ? undefined : prefix + name;
   const end = only === undefined ? prefixEnd(encodeKey(prefix)) : encodeKey(`${only}\0`);
   const wanted = query.limit === 0 ? Infinity : query.limit;
@@ -225,7 +225,7 @@ async function readPage(cache: WatchCache, page: StorePage): Promise<RangeResult
   }
 }
 
-/** 410 with the token that goes on at the newest revision. */
+/** Returns a 410 with a token that continues at the newest revision. */
 function expiredToken(token: string): ApiError {
   return new ApiError(410, 'Expired', inconsistentContinue, { metadata: { continue: token } });
 }

@@ -1,7 +1,7 @@
-// What a read or a watch asks of the cache: how old the answer may be, and where a watch starts.
+// The consistency requirement of a read, and the starting point of a watch.
 import type { StoredEntry } from './entry.js';
 
-/** How old an answer may be. `fresh` reflects every write acknowledged before the call. */
+/** How stale a read may be. `fresh` reflects every write acknowledged before the call. */
 export type ReadVersion =
   | { readonly type: 'fresh' }
   | { readonly type: 'any' }
@@ -12,7 +12,7 @@ export type WatchStart =
       readonly type: 'state';
       readonly version: ReadVersion;
       readonly endBookmark: boolean;
-      /** The state, where the cache does not hold it (lists.ts, standingState). */
+      /** The initial state, if the cache does not hold it (see `historicalState` in lists.ts). */
       readonly entries?: readonly StoredEntry[];
     }
   | { readonly type: 'now' }

@@ -1,5 +1,5 @@
-// Freshness: "what is the store's revision now?", asked once for everybody who waits. A caller never shares a
-// question that was on its way before it came, so the answer covers every write acknowledged before the call.
+// Fetches the store's current revision, batching concurrent callers. A caller never joins a request
+// that is already in flight, so the result covers every write acknowledged before the call.
 import { encodeKey } from '../store-keys.js';
 import { guarded } from '../store-errors.js';
 import type { KeyValueStore } from '../../../store/index.js';

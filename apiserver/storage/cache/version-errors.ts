@@ -1,5 +1,5 @@
-// What a read says when it asks for a revision the server has not reached: apimachinery's words and cause,
-// which client-go looks for before it falls back.
+// The error for a revision that the server has not reached. It uses apimachinery's message and
+// cause, which client-go checks before it falls back.
 import { ApiError } from '../../apimachinery/api-error.js';
 
 export function tooLargeVersion(asked: number, current: number): ApiError {

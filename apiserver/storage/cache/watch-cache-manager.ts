@@ -1,5 +1,5 @@
-// WatchCaches: one watch of the whole registry, dealt out to a cache per served kind. All caches have seen the
-// same revision, so "fresh enough" is one number. watch-cache.ts is one kind's part; lists are in lists.ts.
+// Runs one store watch over the whole registry and dispatches its events to a WatchCache per served
+// kind. All caches are at the same revision, so one number tracks their freshness.
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
 import type { InsteadOfCopies } from '../../apimachinery/json/spliced-defaults.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
@@ -24,7 +24,7 @@ import {
 
 export { WatchCache } from './watch-cache.js';
 
-/** The part of a Resource row that the caches need. */
+/** The part of a resource descriptor that the caches need. */
 export interface CachedResource extends KeyedResource {
   readonly group: string;
   readonly version: string;
@@ -46,14 +46,14 @@ export interface CachedResource extends KeyedResource {
   readonly selectableFields: Readonly<Record<string, (object: JsonObject) => string>>;
 }
 
-/** Hears of every key that changes below the root, without values: `pods`, `default/web-1`. */
+/** Called for every changed key under the root, for example with `pods` and `default/web-1`. */
 export type KeyObserver = (storagePath: string, objectPath: string) => void;
 
 const defaultLimits: CacheLimits = { historyCountMax: 20_000, historyBytesMax: 16 << 20 };
 /** How long a read waits for a revision that has not come yet, as kube-apiserver does. */
 const waitMaxMs = 3_000;
 const retryFeedMs = 500;
-/** Events of one revision that are dealt out in one turn of the event loop. */
+/** The maximum number of events dispatched in one event-loop iteration. */
 const dealtMax = 200;
 
 interface Waiter {
@@ -103,24 +103,26 @@ export class WatchCaches implements CacheSource {
     return this.seen;
   }
 
-  /** A row that has changed (a CRD's) gets a new cache; the old one's watchers are ended. */
+  /**
+   * Returns the resource's cache. A changed CRD gets a new cache, and the old one's watches end.
+   */
   for(resource: CachedResource): WatchCache {
     const id = idOf(resource);
     const known = this.byResource.get(id);
     if (known?.row === resource) return known.cache;
     const cache = new WatchCache(this, cachedKind(resource, this.layout), this.limits);
-    // A request that began with a row since replaced reads beside the new row's cache, not in its place.
+    // A request that started with a replaced descriptor gets a temporary, unregistered cache.
     if (this.retired.has(resource)) return cache;
     const old = this.forget(id);
     this.byResource.set(id, { row: resource, cache });
     const path = this.layout.path(resource);
     this.byPath.set(path, [...(this.byPath.get(path) ?? []), cache]);
-    // Last: whoever followed the old one asks for the new one at once.
+    // Reset last, because the old cache's listeners immediately request the new one.
     old?.reset();
     return cache;
   }
 
-  /** A row that is served no more (a CRD's, replaced or gone): its watches end. */
+  /** Removes a resource whose CRD was replaced or deleted, and ends its watches. */
   remove(resource: CachedResource): void {
     this.retired.add(resource);
     const id = idOf(resource);
@@ -133,7 +135,7 @@ export class WatchCaches implements CacheSource {
     this.ended = this.run(signal);
   }
 
-  /** Hears of each revision that the store comes to; there is one who does. */
+  /** Sets the single callback that is called for each new revision. */
   follow(tellReached: (revision: number) => void): void {
     this.tellReached = tellReached;
   }
@@ -175,7 +177,9 @@ export class WatchCaches implements CacheSource {
     if (!isReached) throw tooLargeVersion(revision, this.seen);
   }
 
-  /** Resolves when all who follow the caches have been told of this revision, however long it takes; or nobody is told any more. */
+  /**
+   * Resolves when all listeners have seen this revision or the feed has stopped. It has no timeout.
+   */
   async told(revision: number): Promise<void> {
     if (revision <= this.seen) return;
     const isTold = new Promise<void>((resolve) => {
@@ -208,7 +212,7 @@ export class WatchCaches implements CacheSource {
       try {
         await this.feed(signal, epoch.signal);
       } catch (error) {
-        // Compacted under us, or the store is without a leader: start over from now.
+        // The revision was compacted or the store has no leader. Restart from the current revision.
         isCompacted = error instanceof StoreError && error.code === 'compacted';
       }
       // storeRevision() has already dropped the caches and set the revision to continue from.
@@ -221,9 +225,9 @@ export class WatchCaches implements CacheSource {
       try {
         this.reach(await this.freshness.revision());
       } catch {
-        // Not back yet; the next round tries again.
+        // The store is still unavailable. The next iteration retries.
       }
-      // What was loaded meanwhile has missed what came after it was loaded.
+      // Caches that were loaded during the outage have missed later events.
       this.resetAll();
     }
   }
@@ -240,7 +244,7 @@ export class WatchCaches implements CacheSource {
       AbortSignal.any([signal, epoch]),
     )) {
       for (const [at, event] of events.entries()) {
-        // A reset may bring thousands.
+        // A cluster reset can produce thousands of events in one batch.
         if (at > 0 && at % dealtMax === 0) await nextTurn();
         if (epoch.aborted) return;
         this.deal(event);
@@ -271,7 +275,7 @@ export class WatchCaches implements CacheSource {
   }
 }
 
-/** A value that is no object costs those who follow its kind a new start, and nobody else anything. */
+/** An undecodable value resets only the cache of its kind. */
 function applyTo(cache: WatchCache, event: WatchEvent, path: string): void {
   try {
     cache.apply(event, path);

@@ -1,4 +1,4 @@
-// Types that pass from the watch cache through rest/ to http/: entries are finished JSON, parsed once.
+// The types that pass from the watch cache through rest/ to http/. Entries hold wire-ready JSON.
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 
 /** One object as it is served: immutable, shared by every reader. */
@@ -6,7 +6,7 @@ export interface CacheEntry {
   readonly key: string;
   /** mod revision = metadata.resourceVersion */
   readonly revision: number;
-  /** Finished JSON of the object, with resourceVersion; never mutated. */
+  /** The object's wire-ready JSON, with its resourceVersion. It must not be mutated. */
   readonly bytes: Uint8Array;
   readonly labels: Readonly<Record<string, string>>;
   /** Values of the resource's selectable fields. */
@@ -14,9 +14,9 @@ export interface CacheEntry {
 }
 
 export interface ListedEntry extends Pick<CacheEntry, 'bytes'> {
-  /** Of bytes that were asked for: they are not kept, so the next to ask has them made again. */
+  /** True if the served bytes are not retained and may be recomputed. Set once `bytes` was read. */
   readonly isGrown?: boolean;
-  /** The same object, which nobody may change. */
+  /** Returns the parsed object, which the caller must not mutate. */
   read?(): KubeObject;
 }
 
@@ -31,8 +31,8 @@ export interface ListPage {
 export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
 
 /**
- * One event, shared by all watchers that get it as this type. `frames` caches its finished bytes for each
- * form (json, table, ...) so that it is encoded once however many watch.
+ * One event, shared by all watchers that receive it with this type. `frames` caches its encoding
+ * per format (JSON, Table, ...), so that it is encoded once for all watchers.
  */
 export interface WatchFrameEvent {
   readonly type: WatchEventType;
@@ -40,20 +40,23 @@ export interface WatchFrameEvent {
   readonly frames: Pick<Map<string, Uint8Array>, 'get' | 'has'> & {
     set(form: string, bytes: Uint8Array): unknown;
   };
-  /** MODIFIED only: as it was. */
+  /** The previous state. Set only for MODIFIED. */
   readonly before?: Pick<CacheEntry, 'bytes'>;
   /** BOOKMARK only: the one that ends the initial events of a WatchList. */
   readonly endsInitialEvents?: boolean;
 }
 
 export interface WatchSink {
-  /** Of the request that watches, for the trace. */
+  /** The ID of the watch request, for tracing. */
   readonly id?: string;
-  /** False: that is enough for now, the rest once it has `drained`; a sink that cannot tell is ended. */
+  /**
+   * Returns false to apply backpressure until `drained` resolves. Without `drained`, the watch
+   * ends.
+   */
   send(events: readonly WatchFrameEvent[]): boolean;
-  /** Resolves once there is room again, or nobody left to read. */
+  /** Resolves when the sink can accept more events or the client has disconnected. */
   drained?(): Promise<void>;
-  /** The watch ended on the server's side (timeout is http's own). */
+  /** Called when the server ends the watch. The HTTP layer handles timeouts itself. */
   end(): void;
 }
 

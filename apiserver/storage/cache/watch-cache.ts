@@ -1,7 +1,7 @@
-// WatchCache: every object of one served kind, in key order, following the store. Loaded on first use; then a
-// read waits until the cache has reached the revision it needs and answers from memory. Single-threaded: a
-// snapshot and the attachment of a watcher are one step, so nothing can fall between them. Watches: watcher-set.ts.
-// Over a store that stands still only who follows the kind has it loaded: all others read the store itself.
+// The watch cache of one served kind. It loads on first use; a read then waits for the revision it
+// needs and is served from memory. Taking a snapshot and attaching a watcher is one synchronous
+// step, so no event is missed. On a historical store, only informers load the cache, and other
+// reads go to the store.
 import { serviceUnavailable, type ApiError } from '../../apimachinery/api-error.js';
 import type { CachedKind, CacheLimits, CacheSource } from './cache-source.js';
 import { StoredEntry, type EntryReader } from './entry.js';
@@ -18,7 +18,7 @@ import type { Stop, WatchSink } from './watch-cache-types.js';
 import type { WatchFilter, WatchOptions } from './watcher.js';
 import type { Clock, KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
-/** Objects by path, as they were at one moment. */
+/** A snapshot of objects by path. */
 export interface KnownEntries {
   get(path: string): StoredEntry | undefined;
   values(): Iterable<StoredEntry>;
@@ -26,13 +26,16 @@ export interface KnownEntries {
 
 export interface Listener {
   changed(change: Change): void;
-  /** The cache lost its place and forgot its listeners: follow again. `known`: what they had been told. */
+  /**
+   * Called after the cache was reset and dropped its listeners, which must subscribe again. `known`
+   * is the state that they had been notified of.
+   */
   lost(known: KnownEntries): void;
 }
 
 const loadTriesMax = 5;
 
-/** A reset replaces keys in one step: the object may be the old one with other contents, or another of its name. */
+/** Detects a different object of the same name. A cluster reset recreates keys in one revision. */
 const isAnother = ({ kv }: WatchEvent, before: StoredEntry, after: StoredEntry): boolean =>
   kv.version === 1 && before.parse().metadata.uid !== after.parse().metadata.uid;
 
@@ -76,7 +79,7 @@ export class WatchCache {
     return this.source.slices;
   }
 
-  /** Watches may begin. */
+  /** Whether watches can start. */
   get isLoaded(): boolean {
     return this.loadedAt > 0 || this.store.standsStill === true;
   }
@@ -89,7 +92,9 @@ export class WatchCache {
     return this.watches.size;
   }
 
-  /** Waits until what `at` and its siblings answer is as fresh as asked. Undefined: it is already. */
+  /**
+   * Waits until the synchronous accessors satisfy `version`. Returns undefined if they already do.
+   */
   ready(version: ReadVersion): Promise<void> | undefined {
     return this.isReady(version) ? undefined : this.becomeReady(version);
   }
@@ -109,26 +114,28 @@ export class WatchCache {
     } else if (version.type === 'at-least' && version.revision > this.revision) {
       await this.source.reached(version.revision);
     }
-    // A load is void when the feed broke under it.
+    // A load is discarded if the cache was reset while it ran.
     for (let tries = 0; this.loadedAt === 0; tries++) {
       if (tries >= loadTriesMax) throw serviceUnavailable('the watch cache is being rebuilt');
       await this.load();
     }
   }
 
-  /** Now, without waiting; undefined also when the kind is not loaded. `path`: `namespace/name` or `name`. */
+  /**
+   * Looks up `namespace/name` or `name` without waiting. Also undefined if the cache is not loaded.
+   */
   at(path: string): StoredEntry | undefined {
     return this.entries.get(path);
   }
 
-  /** Now, without waiting, in key order. */
+  /** Returns the current entries in key order, without waiting. */
   all(namespace?: string): StoredEntry[] {
     return namespace === undefined || !this.kind.isNamespaced
       ? this.entries.values()
       : this.entries.inNamespace(namespace);
   }
 
-  /** Now, without waiting; no further than `max`. */
+  /** Counts the current entries, up to `max`, without waiting. */
   count(namespace: string | undefined, max: number): number {
     return this.entries.count(this.kind.isNamespaced ? namespace : undefined, max);
   }
@@ -146,14 +153,14 @@ export class WatchCache {
     return kv && this.entry(key, kv.modRevision, kv.value);
   }
 
-  /** For the informer: every change from now on, in order, starting with the state as it is. */
+  /** Returns the current state and subscribes the listener to all later changes, in order. */
   async follow(listener: Listener): Promise<{ entries: StoredEntry[]; stop: Stop }> {
     if (this.loadedAt === 0) await this.becomeReady({ type: 'any' });
     this.listeners.add(listener);
     return { entries: this.all(), stop: () => this.listeners.delete(listener) };
   }
 
-  /** The result opens the watch; whatever must be refused with a status has been by then. */
+  /** Returns a function that starts the watch. Errors that need an HTTP status are thrown first. */
   async prepareWatch(start: WatchStart, options: WatchOptions): Promise<(sink: WatchSink) => Stop> {
     await this.ready(start.type === 'state' ? start.version : { type: 'any' });
     return (sink) => {
@@ -164,7 +171,7 @@ export class WatchCache {
     };
   }
 
-  /** An object of this kind as read from the store. */
+  /** Creates an entry for a value that was read from the store. */
   entry(key: string, revision: number, value: Uint8Array): StoredEntry {
     return new StoredEntry(this.reader, key, revision, value);
   }
@@ -173,7 +180,7 @@ export class WatchCache {
     return tooLargeVersion(asked, this.revision);
   }
 
-  /** A store event at or below the revision the kind was loaded at is already in. */
+  /** Applies a store event. Events up to the revision of the initial load are skipped. */
   apply(event: WatchEvent, path: string): void {
     if (this.missed !== undefined) {
       this.missed.push({ event, path });
@@ -207,7 +214,7 @@ export class WatchCache {
     for (const listener of this.listeners) listener.changed(change);
   }
 
-  /** Forgets everything: the feed broke. Watchers are ended, their clients list again. */
+  /** Clears the cache after the store watch failed. Watches end, so their clients relist. */
   reset(): void {
     this.watches.endAll();
     const known = this.entries;
@@ -220,7 +227,7 @@ export class WatchCache {
     for (const listener of listeners) listener.lost(known);
   }
 
-  /** Now, without waiting: those that `selects` is to be asked of. */
+  /** Returns the current entries that match the filter's namespace and name, without waiting. */
   inScope({ namespace, name }: WatchFilter): StoredEntry[] {
     if (name === undefined) return this.all(namespace);
     if (this.kind.isNamespaced && namespace === undefined)
@@ -249,7 +256,7 @@ export class WatchCache {
       if (this.missed === missed) this.missed = undefined;
       throw error;
     }
-    if (this.missed !== missed) return; // reset meanwhile
+    if (this.missed !== missed) return; // The cache was reset during the load.
     this.missed = undefined;
     this.entries = entries;
     this.loadedAt = revision;

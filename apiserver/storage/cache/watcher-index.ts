@@ -1,5 +1,5 @@
-// WatcherIndex: the watchers of one kind, found by what they watch, so that an event costs only the watchers
-// that may want it: those of one object, of one namespace, of everything.
+// Indexes the watchers of one kind by object, by namespace or as cluster-wide, so that an event
+// visits only the watchers that may match it.
 import { namespaceOf } from './entry.js';
 import type { Watcher } from './watcher.js';
 

@@ -1,4 +1,4 @@
-// KindWatches: the open watches of one kind, and the recent changes from which they start or go on. Read next: watcher.ts.
+// The open watches of one kind, and the event history from which they start or catch up.
 import type { Codec } from '../codec.js';
 import type { Slices } from '../../../runtime/scheduler/work-budget.js';
 import { followFromStore, type ReplayVisitor } from '../store-replay.js';
@@ -11,7 +11,7 @@ import { Watcher, type Watched, type WatchFilter, type WatchOptions } from './wa
 import { WatcherIndex } from './watcher-index.js';
 import type { Clock, KeyValueStore, Tracer, WatchEvent } from '../../../store/index.js';
 
-/** Watchers that the trace names: of thousands nobody looks at each. */
+/** The maximum number of watcher IDs in a trace event. */
 const toldMax = 20;
 
 /** The cache whose kind is watched. */
@@ -24,7 +24,7 @@ export interface WatchedCache {
   readonly revision: number;
   readonly isLoaded: boolean;
   readonly slices: Slices;
-  /** Those that a filter's `selects` is to be asked of, as they are now. */
+  /** Returns the current entries that match the filter's namespace and name. */
   inScope(filter: WatchFilter): StoredEntry[];
 }
 
@@ -33,7 +33,7 @@ export class KindWatches implements Watched {
   private readonly reader: EntryReader;
   private readonly limits: CacheLimits;
   private readonly watchers: WatcherIndex;
-  /** What was read from the store, for as long as a watch keeps it. */
+  /** Shares replayed changes between watches for as long as their events are referenced. */
   private readonly replayed = new WeakMap<WatchEvent, Change>();
   history: History;
 
@@ -42,7 +42,7 @@ export class KindWatches implements Watched {
     this.reader = reader;
     this.limits = limits;
     this.watchers = new WatcherIndex(cache.kind.isNamespaced);
-    // What had happened by then is read from the store.
+    // On a historical store, earlier changes are replayed from the store.
     const { standsStill, currentRevision = 0 } = cache.store;
     const start = standsStill === true ? currentRevision : 0;
     this.history = new History(start, limits.historyCountMax, limits.historyBytesMax);
@@ -75,7 +75,7 @@ export class KindWatches implements Watched {
   open(start: WatchStart, options: WatchOptions, sink: WatchSink): Watcher {
     const watcher = new Watcher(this, options, sink);
     if (!this.cache.isLoaded) {
-      watcher.end(); // the feed broke since: the client starts over
+      watcher.end(); // The cache was reset in the meantime, so the client must start over.
       return watcher;
     }
     this.watchers.add(watcher);
@@ -112,7 +112,7 @@ export class KindWatches implements Watched {
     for (const watcher of this.watchers.everyone()) watcher.end();
   }
 
-  /** The kind was loaded at `revision`: what came before is not in the history. */
+  /** Starts a new history after the kind was loaded at `revision`. */
   restart(revision: number): void {
     const { historyCountMax, historyBytesMax } = this.limits;
     this.history = new History(revision, historyCountMax, historyBytesMax);
@@ -147,7 +147,7 @@ export class KindWatches implements Watched {
   }
 }
 
-/** As if all had just been made. */
+/** Presents the entries as ADDED changes. */
 function* asAdded(codec: Codec, entries: readonly StoredEntry[]): Generator<Change> {
   for (const entry of entries) {
     const { revision, path } = entry;

@@ -1,6 +1,6 @@
-// Watcher: one open watch of one client. Live, it sends each change as it happens. While the client has enough, or has
-// not had its initial events yet, it keeps nothing but its place: it goes on from there in the history of its kind, and
-// in the store's when that one has moved on. So a client may be slow at the cost of one place, and misses nothing.
+// One client's watch. While live, it sends each change as it happens. Under backpressure or during
+// the initial events, it keeps only a position and catches up from the event history, or from the
+// store once that history is evicted. A slow client thus needs no buffer and misses nothing.
 import { ApiError, gone, internalError } from '../../apimachinery/api-error.js';
 import type { ReplayVisitor } from '../store-replay.js';
 import type { Slices } from '../../../runtime/scheduler/work-budget.js';
@@ -12,7 +12,7 @@ import type { Clock, Tracer } from '../../../store/index.js';
 export interface WatchFilter {
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
-  /** On labels and fields; absent: everything in the namespace or under the name. */
+  /** The label and field selector. If unset, every object in scope matches. */
   readonly selects?: ((entry: CacheEntry) => boolean) | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface Watched {
   /** Everything up to this revision is in the history, and has been offered to live watchers. */
   readonly revision: number;
   readonly history: History;
-  /** Shared by all who look at many objects. */
+  /** The work budget that all bulk scans share. */
   readonly slices: Slices;
   readonly isNamespaced: boolean;
   bookmark(revision: number, endsInitialEvents: boolean): WatchFrameEvent;
@@ -51,7 +51,7 @@ export class Watcher {
   private readonly aborter = new AbortController();
   private isLive = false;
   private seen: Seen = { revision: 0 };
-  /** In the history, of the first change it has not looked at. Stands still while it is live. */
+  /** The history position of the next change to process. It is not updated while live. */
   private place = 0;
   private cancelTimers: Stop[] = [];
 
@@ -62,7 +62,7 @@ export class Watcher {
     this.isInScope = watcherScope(cache.isNamespaced, options);
   }
 
-  /** Of its request, where it has one. */
+  /** The request ID, if any. */
   get id(): string | undefined {
     return this.sink.id;
   }
@@ -71,7 +71,7 @@ export class Watcher {
     return this.aborter.signal.aborted;
   }
 
-  /** Tells of everything after a revision. */
+  /** Starts sending the changes after a revision. */
   beginAfter(revision: number): void {
     const { history } = this.cache;
     this.seen = { revision };
@@ -81,7 +81,7 @@ export class Watcher {
     this.run(() => this.follow());
   }
 
-  /** Tells of `state`, which is that of now, and then of what has happened since. */
+  /** Sends `state`, which must be current, followed by later changes. */
   beginWith(state: Iterable<Change>, endBookmark: boolean): void {
     const { revision, history } = this.cache;
     this.seen = { revision };
@@ -93,7 +93,7 @@ export class Watcher {
     });
   }
 
-  /** Who is not live comes to it in the history. */
+  /** A watcher that is not live reads the change from the history later. */
   offer(change: Change): void {
     if (!this.isLive || this.isSeen(change)) return;
     try {
@@ -107,7 +107,8 @@ export class Watcher {
   private offerLive(change: Change): void {
     const { slices, history } = this.cache;
     const { selects } = this.options;
-    // Thousands may watch one kind: who finds the turn full comes to the change in the history.
+    // A kind may have thousands of watchers. Once the work budget is spent, catch up from the
+    // history.
     const later = (): void => {
       this.fallBehind(history.beforeNewest, history.end - 1);
     };
@@ -121,14 +122,14 @@ export class Watcher {
     else later();
   }
 
-  /** Ended by the server: the client hears of it. */
+  /** Ends the watch from the server side and notifies the client. */
   end(): void {
     if (this.isStopped) return;
     this.stop();
     this.sink.end();
   }
 
-  /** Ended by the client. */
+  /** Ends the watch without notifying the client. */
   stop(): void {
     if (this.isStopped) return;
     this.isLive = false;
@@ -164,7 +165,7 @@ export class Watcher {
     this.fallBehind(seen, this.cache.history.end, () => this.drained());
   }
 
-  /** Goes on from a place in the history, after what it has `seen`. */
+  /** Leaves live mode and catches up from a position in the history. */
   private fallBehind({ revision, path }: Seen, place: number, first?: () => Promise<void>): void {
     this.isLive = false;
     this.seen = { revision, path };
@@ -175,7 +176,7 @@ export class Watcher {
     });
   }
 
-  /** Until it is live. */
+  /** Catches up until the watcher is live. */
   private async follow(): Promise<void> {
     const { history } = this.cache;
     while (!this.isStopped) {
@@ -199,7 +200,7 @@ export class Watcher {
     }
   }
 
-  /** What the history has dropped, until it has the rest. */
+  /** Replays evicted changes from the store until the history covers the rest. */
   private async replay(history: History): Promise<void> {
     const { revision, path } = this.seen;
     const after = path === undefined ? revision : revision - 1;
@@ -216,12 +217,12 @@ export class Watcher {
       });
     } catch (error) {
       if (error instanceof UnreadableValue) throw error;
-      // Compacted, or the store is gone: either way the client has to list again.
+      // The revision was compacted or the store is unavailable, so the client must relist.
       throw gone(`too old resource version: ${revision} (${history.startRevision})`);
     }
   }
 
-  /** At the pace of the client, and giving way to others; `last` comes after the changes. */
+  /** Sends the changes and then `last`, respecting backpressure and the work budget. */
   private async tell(
     changes: Iterable<Change>,
     last: readonly WatchFrameEvent[] = [],
@@ -273,7 +274,7 @@ export class Watcher {
     }
   }
 
-  /** It promises that everything before it was sent. */
+  /** Only sent while live, because a bookmark promises that all earlier events were sent. */
   private sendBookmark(): void {
     const { revision } = this.cache;
     if (this.isLive) this.sendLive(this.cache.bookmark(revision, false), { revision });
@@ -283,7 +284,7 @@ export class Watcher {
 const errorFrame = (status: object): WatchFrameEvent =>
   frame('ERROR', { bytes: Buffer.from(JSON.stringify(status)) });
 
-/** Which paths a filter is about, as WatcherIndex deals them out. */
+/** Returns a predicate for the paths in a filter's scope, matching WatcherIndex. */
 function watcherScope(isNamespaced: boolean, filter: WatchFilter): (path: string) => boolean {
   const { namespace, name } = filter;
   if (!isNamespaced) return name === undefined ? () => true : (path) => path === name;
