@@ -80,14 +80,17 @@ export interface Selectors {
 
 /** Options for `LocalClient.list`. */
 export interface ListOptions extends GetOptions, Selectors {
+  /** Whether `resourceVersion` is an exact revision or a lower bound. */
   readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan' | undefined;
   /** The maximum number of items per page. `metadata.continue` is set if more remain. */
   readonly limit?: number | undefined;
+  /** The `metadata.continue` token of the previous page. */
   readonly continue?: string | undefined;
 }
 
 /** Options for `LocalClient.watch`. */
 export interface WatchOptions extends GetOptions, Selectors {
+  /** Requests periodic BOOKMARK events. */
   readonly allowWatchBookmarks?: boolean | undefined;
 }
 
@@ -123,8 +126,11 @@ export interface ChangeOptions extends WriteOptions, SubresourceOptions {}
 
 /** Options for `LocalClient.delete` and `LocalClient.deleteCollection`. */
 export interface DeleteOptions extends CallOptions {
+  /** Runs admission without deleting anything. */
   readonly dryRun?: boolean | undefined;
+  /** The grace period in seconds, for kinds with graceful deletion such as Pods. */
   readonly gracePeriodSeconds?: number | undefined;
+  /** How the garbage collector treats the object's dependents. */
   readonly propagationPolicy?: 'Foreground' | 'Background' | 'Orphan' | undefined;
   /** Fails with 409 Conflict unless the object has this UID and resourceVersion. */
   readonly preconditions?:
@@ -134,11 +140,15 @@ export interface DeleteOptions extends CallOptions {
 
 /** A client for one subresource of an object, such as `status`, `scale` or `eviction`. */
 export interface Subresource {
+  /** Reads the subresource. */
   get<T = KubeObject>(options?: GetOptions): Promise<Stored<T>>;
   /** Posts to the subresource. For an Eviction or a Binding, the response is a Status. */
   create<T = KubeObject>(body: ObjectLike, options?: WriteOptions): Promise<T>;
+  /** Replaces the subresource. */
   update<T extends ObjectLike>(object: T, options?: WriteOptions): Promise<Stored<T>>;
+  /** Patches the subresource. */
   patch<T = KubeObject>(patch: object, options?: PatchOptions): Promise<Stored<T>>;
+  /** Updates the subresource with server-side apply. */
   apply<T extends ObjectLike>(configuration: T, options?: ApplyOptions): Promise<Stored<T>>;
 }
 
@@ -152,10 +162,25 @@ export interface Subresource {
  *   const configMap = await client.get(ref);
  */
 export interface LocalClient {
+  /**
+   * Reads one object.
+   *
+   * @throws ApiError 404 if the object does not exist.
+   * @example
+   *   const pod = await client.get({ apiVersion: 'v1', kind: 'Pod', name: 'web' });
+   */
   get<T = KubeObject>(
     ref: ObjectRef,
     options?: GetOptions & SubresourceOptions,
   ): Promise<Stored<T>>;
+  /**
+   * Lists the objects of a kind, or one page of them if `limit` is set.
+   *
+   * @throws ApiError 404 if the kind is not served, or 410 if a continue token has expired.
+   * @example
+   *   const pods = { apiVersion: 'v1', kind: 'Pod' };
+   *   const { items } = await client.list(pods, { labelSelector: 'app=web' });
+   */
   list<T = KubeObject>(kind: KindRef, options?: ListOptions): Promise<ObjectList<T>>;
   /**
    * Watches for changes. Without a resourceVersion, existing objects are sent first as ADDED. The
@@ -168,6 +193,13 @@ export interface LocalClient {
    *     console.log(type, object.metadata.name);
    */
   watch<T = KubeObject>(kind: KindRef, options?: WatchOptions): AsyncIterable<WatchEvent<T>>;
+  /**
+   * Creates an object. Its namespace defaults to `default`.
+   *
+   * @throws ApiError 409 if the object already exists, or 422 if it is invalid.
+   * @example
+   *   await client.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'demo' } });
+   */
   create<T extends ObjectLike>(object: T, options?: WriteOptions): Promise<Stored<T>>;
   /**
    * Replaces an object.
@@ -180,6 +212,13 @@ export interface LocalClient {
     object: T,
     options?: WriteOptions & SubresourceOptions,
   ): Promise<Stored<T>>;
+  /**
+   * Patches an object with a JSON patch, a merge patch or a strategic merge patch.
+   *
+   * @throws ApiError 404 if the object does not exist, or 422 if the result is invalid.
+   * @example
+   *   await client.patch(ref, { metadata: { labels: { tier: 'web' } } });
+   */
   patch<T = KubeObject>(
     ref: ObjectRef,
     patch: object,
@@ -226,5 +265,11 @@ export interface LocalClient {
     kind: KindRef,
     options?: DeleteOptions & Selectors,
   ): Promise<ObjectList<T>>;
+  /**
+   * Returns a client for a subresource of an object.
+   *
+   * @example
+   *   await client.subresource(deployment, 'scale').patch({ spec: { replicas: 3 } });
+   */
   subresource(ref: ObjectRef, name: string): Subresource;
 }
