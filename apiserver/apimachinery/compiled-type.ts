@@ -84,7 +84,7 @@ export interface Field {
   readonly type: Type;
   /** The path element `f:name`, precomputed because every managedFields traversal needs it. */
   readonly element: string;
-  /** What Go serializes when the field is unset, or undefined if it omits the field. */
+  /** The value that Go serializes when the field is unset, or undefined if Go omits it. */
   readonly zero: Json | undefined;
   readonly isRequired: boolean;
   /** Whether '', 0 and false are omitted, as Go does for non-pointer omitempty fields. */

@@ -199,7 +199,7 @@ export const isStrictEnvVarName: NameCheck = (value) => [
   ...checkShape(value, envVarShape),
   ...climbsUp(value),
 ];
-/** What a container's env accepts since 1.34. */
+/** Validates an environment variable name by the relaxed rules of Kubernetes 1.34. */
 export function isEnvVarName(value: string): string[] {
   const errors: string[] = [];
   if (value === '') errors.push(`environment variable name ${empty}`);

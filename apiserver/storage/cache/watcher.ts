@@ -22,7 +22,7 @@ export interface WatchOptions extends WatchFilter {
   readonly timeoutMs?: number | undefined;
 }
 
-/** What a watcher needs from the cache it watches. */
+/** The parts of the watch cache that a watcher uses. */
 export interface Watched {
   readonly clock: Clock;
   readonly trace: Tracer;
