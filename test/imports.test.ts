@@ -1,4 +1,5 @@
-// No file imports itself by way of others, not even for types: who reads one file of a circle has to read them all.
+// Checks that there are no import cycles, including type-only ones, because no file in a cycle can
+// be understood alone.
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,7 +25,7 @@ function readImports(): Imports {
   );
 }
 
-/** What is imported by `file`, or by that. */
+/** Returns the transitive imports of `file`. */
 function reachedFrom(file: string, imports: Imports): ReadonlySet<string> {
   const reached = new Set<string>();
   const next = [file];
@@ -37,7 +38,7 @@ function reachedFrom(file: string, imports: Imports): ReadonlySet<string> {
   return reached;
 }
 
-it('no file imports itself by way of others', () => {
+it('the source files have no import cycles', () => {
   const imports = readImports();
   const reached = new Map([...imports.keys()].map((file) => [file, reachedFrom(file, imports)]));
   const inCircles = [...reached].filter(([file, others]) => others.has(file)).map(([file]) => file);

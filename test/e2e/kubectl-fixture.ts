@@ -1,6 +1,6 @@
-// KubectlDesk: a frontdesk process and the real kubectl against it, one for each test file; and a namespace of
-// its own for each test, so that tests run in any order. Commands are written as one would type them:
-// ok`get pod ${name} -o json`; whatever stands in ${} stays one word.
+// Runs kubectl against a frontdesk process, with one server per test file and one namespace per
+// test, so that tests can run in any order. Commands are template literals such as ok`get pod
+// ${name} -o json`. An interpolated value is never split into several arguments.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,26 +13,26 @@ export type Command<T> = (text: TemplateStringsArray, ...values: readonly string
 
 export interface Shell {
   readonly namespace: string;
-  /** Must succeed; its stdout. */
+  /** Runs a command that must succeed and returns its stdout. */
   readonly ok: Command<string>;
-  /** Must fail; its stderr. */
+  /** Runs a command that must fail and returns its stderr. */
   readonly fails: Command<string>;
-  /** Whatever happens. */
+  /** Runs a command and returns its exit code and output. */
   readonly run: Command<Output>;
-  /** A command with something on its stdin: feed(manifest).ok`apply -f -`. */
+  /** Supplies stdin to a command, as in feed(manifest).ok`apply -f -`. */
   readonly feed: (input: string) => Pick<Shell, 'ok' | 'fails' | 'run'>;
-  /** `kubectl edit` and the like, with a sed script for an editor. */
+  /** Uses a sed script as the editor for commands such as `kubectl edit`. */
   readonly editing: (script: string) => Pick<Shell, 'ok' | 'fails' | 'run'>;
-  /** A command that goes on until it is stopped; see Following. */
+  /** Starts a long-running command. */
   readonly follow: (text: TemplateStringsArray, ...values: readonly string[]) => Following;
-  /** Writes a file into the test's folder; its path. */
+  /** Writes a file to the test's directory and returns its path. */
   readonly file: (name: string, content: string) => Promise<string>;
 }
 
 export interface Following {
-  /** Resolves with the next line that matches; rejects when the output ends before. */
+  /** Resolves with the next line that matches. Rejects if the output ends first. */
   until(pattern: RegExp): Promise<string>;
-  /** Resolves with the exit code when the command has ended by itself. */
+  /** Resolves with the exit code once the command exits on its own. */
   end(): Promise<unknown>;
   stop(): Promise<void>;
 }
@@ -56,7 +56,7 @@ export class KubectlDesk {
     this.#etcd = etcd;
   }
 
-  /** With FRONTDESK_TEST_ENGINE=etcd the objects lie in a real etcd. */
+  /** Starts the server. With FRONTDESK_TEST_ENGINE=etcd, it stores objects in a real etcd. */
   static async open(
     which: 'newest' | 'installed' = 'newest',
     keeps: 'nothing' | 'data' = 'nothing',
@@ -77,7 +77,7 @@ export class KubectlDesk {
     return new KubectlDesk(server, kubectl, folder, etcd);
   }
 
-  /** Without a namespace: what concerns the cluster. */
+  /** A shell that passes no --namespace flag. */
   get cluster(): Shell {
     return this.#shell('');
   }
@@ -151,14 +151,14 @@ export class KubectlDesk {
   }
 }
 
-/** The namespace goes before what a command runs (`-- echo hi`). */
+/** Inserts the namespace flag before any `--` separator. */
 function placed(args: readonly string[], place: readonly string[]): readonly string[] {
   const dashes = args.indexOf('--');
   const end = dashes < 0 ? args.length : dashes;
   return [...args.slice(0, end), ...place, ...args.slice(end)];
 }
 
-/** Splits at blanks; a value continues the word it touches and is never split. */
+/** Splits a template at whitespace. A value is joined to adjacent text and is never split. */
 export function words(text: readonly string[], values: readonly string[]): readonly string[] {
   const result: string[] = [];
   let word: string | undefined;

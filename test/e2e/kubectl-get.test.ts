@@ -1,4 +1,5 @@
-// `kubectl get` in all its output forms, selectors, pages and watches; `kubectl events`.
+// Tests the output formats, selectors, pagination and watches of `kubectl get`, and `kubectl
+// events`.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk, type Shell } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
@@ -15,7 +16,7 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-/** Columns are as wide as their content. */
+/** Collapses column padding, which depends on the content. */
 const squeezed = (text: string): string => text.replace(/ {2,}/g, ' ').replace(/ +$/gm, '');
 
 describe('kubectl get', () => {
@@ -37,7 +38,7 @@ describe('kubectl get', () => {
     );
   });
 
-  it('prints what is asked for of the objects', async () => {
+  it('supports each output format', async () => {
     const { ok } = shell;
     expect(await ok`get pods -o name`).toBe('pod/first\npod/second\n');
     expect(await ok`get pod second -o jsonpath={.spec.containers[0].image}`).toBe('nginx:2');
@@ -60,7 +61,7 @@ describe('kubectl get', () => {
     );
   });
 
-  it('prints the whole of a namespace with `get all`', async () => {
+  it("lists a namespace's resources with `get all`", async () => {
     expect(await shell.ok`get all -o name`).toBe(
       'pod/first\npod/second\nservice/web\ndeployment.apps/web\n',
     );
@@ -72,7 +73,7 @@ describe('kubectl get', () => {
     expect(empty.stderr).toMatch(/^No resources found in test-\d+ namespace\.\n$/);
   });
 
-  it('finds by label and by field', async () => {
+  it('filters by label and field selectors', async () => {
     const { ok, fails } = shell;
     expect(await ok`get pods -l name=first -o name`).toBe('pod/first\n');
     expect(await ok`get pods -l ${'name in (second, third)'} -o name`).toBe('pod/second\n');
@@ -105,7 +106,7 @@ describe('kubectl get', () => {
     expect(roles.split('\n').length).toBeGreaterThan(10);
   });
 
-  it('gets some of what it was asked for and says what is missing', async () => {
+  it('prints the objects that exist and reports the missing ones', async () => {
     const { run, fails } = shell;
     const some = await run`get deploy/web pod/zz`;
     expect(some).toMatchObject({
@@ -127,7 +128,7 @@ describe('kubectl get', () => {
     expect(await run`get pod zz --ignore-not-found`).toEqual({ code: 0, stdout: '', stderr: '' });
   });
 
-  it('knows a kind by all its names', async () => {
+  it('accepts short, singular, kind and qualified resource names', async () => {
     for (const name of ['po', 'pod', 'Pod', 'pods.v1.']) {
       expect(await shell.ok`get ${name} first -o name`).toBe('pod/first\n');
     }
@@ -150,7 +151,7 @@ describe('kubectl get', () => {
 });
 
 describe('kubectl get --watch', () => {
-  it('prints what is there, then every change', async () => {
+  it('prints existing objects and then every change', async () => {
     const { ok, feed, follow } = await desk.namespace();
     await feed(configMap('one', 'a: "1"')).ok`apply -f -`;
     const rows = follow`get configmaps --watch`;
@@ -166,7 +167,7 @@ describe('kubectl get --watch', () => {
     }
   });
 
-  it('follows only what the selector matches, with the kind of event', async () => {
+  it('prints event types for the objects that match the selector', async () => {
     const { ok, feed, follow } = await desk.namespace();
     await feed(configMap('one', 'a: "1"')).ok`apply -f -`;
     const events = follow`get configmaps -l app=web --watch --output-watch-events`;

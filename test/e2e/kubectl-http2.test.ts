@@ -1,4 +1,4 @@
-// kubectl over HTTP/2, which Go's clients choose wherever it is offered.
+// Tests kubectl over HTTP/2, which Go clients prefer when the server offers it.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { dirname } from 'node:path';
 import { startApi, type Api } from '../support/api-server.js';
@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => running.stop());
 
-it('creates, waits, shows and deletes', async () => {
+it('kubectl creates, waits for, gets and deletes an object over HTTP/2', async () => {
   const environment = { GODEBUG: 'http2debug=1' };
   const created = await kubectl.run(['create', 'configmap', 'a', '--from-literal=b=c'], '', {
     environment,

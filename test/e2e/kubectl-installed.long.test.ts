@@ -1,4 +1,4 @@
-// The kubectl that happens to be installed (often an older one): a day's work in one walk.
+// Runs a typical workflow with the locally installed kubectl, which is often an older version.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 import { configMap, documents, pod, service, web } from './kubectl-manifests.js';
@@ -10,7 +10,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('the installed kubectl', () => {
-  it('applies, looks, changes, watches and deletes', async () => {
+  it('applies, gets, modifies, watches and deletes objects', async () => {
     const { namespace, ok, fails, feed, editing, follow } = await desk.namespace();
     const manifest = documents(web(), configMap('conf', 'a: "1"'), service('web'), pod());
     expect(await feed(manifest).ok`apply -f -`).toContain('deployment.apps/web created\n');

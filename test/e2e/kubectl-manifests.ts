@@ -1,4 +1,4 @@
-// Manifests that several kubectl tests share, as users write them.
+// Manifests shared by the kubectl tests.
 
 export const pod = (name = 'valid-pod', image = 'registry.example/serve:1'): string => `
 apiVersion: v1
@@ -20,7 +20,7 @@ export interface Web {
   readonly labels?: string;
 }
 
-/** A Deployment, written with the defaults left out. */
+/** Returns a Deployment manifest that omits defaulted fields. */
 export const web = ({
   replicas = 2,
   image = 'nginx:1.25',

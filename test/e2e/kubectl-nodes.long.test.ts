@@ -1,5 +1,5 @@
-// Nodes, and pods as far as the API server alone takes them: taints, draining, binding, ephemeral containers,
-// and the doors behind which a kubelet would stand.
+// Tests Nodes and Pods without a kubelet: taints, drain, binding, ephemeral containers, and the
+// subresources that proxy to a kubelet.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 import { documents, pod } from './kubectl-manifests.js';
@@ -42,7 +42,7 @@ describe('a node', () => {
     expect(described).toContain('Non-terminated Pods:          (1 in total)');
   });
 
-  it('is tainted, cordoned and let go again', async () => {
+  it('is tainted, untainted, cordoned and uncordoned', async () => {
     const { ok, fails, feed } = desk.cluster;
     await feed(node('tainted')).ok`create -f -`;
     expect(await ok`taint node tainted dedicated=foo:PreferNoSchedule`).toBe(
@@ -67,7 +67,7 @@ describe('a node', () => {
     expect(await ok`get node tainted -o ${gone}`).toBe('<no value>');
   });
 
-  it('is drained: evictions are refused by a budget, else they end what runs', async () => {
+  it('is drained by evictions, which a PodDisruptionBudget can block', async () => {
     const { namespace, ok, fails, feed } = await desk.namespace();
     await desk.cluster.feed(node('drained')).ok`create -f -`;
     await feed(documents(on('guest', 'drained'), pod('elsewhere'))).ok`create -f -`;
@@ -79,10 +79,10 @@ describe('a node', () => {
     expect(await ok`get pod guest -o jsonpath={.metadata.deletionTimestamp}`).toBe('');
 
     await ok`create pdb all --selector=name=guest --min-available=1`;
-    // A running pod that no budget can spare; a pending one could go.
+    // Make the Pod running and ready, because a pending Pod can be evicted despite the budget.
     const ready = '{"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}';
     await ok`patch pod guest --subresource=status -p ${ready}`;
-    // What drain sends; it would try again each five seconds.
+    // Send the eviction directly, because drain would retry it every five seconds.
     const path = `/api/v1/namespaces/${namespace}/pods/guest/eviction`;
     const eviction = '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"guest"}}';
     expect(await feed(eviction).fails`create --raw ${path} -f -`).toContain(
@@ -90,7 +90,7 @@ describe('a node', () => {
     );
     await ok`delete pdb all`;
 
-    // A kubelet's part: the pod ends.
+    // Act as the kubelet and finish deleting the Pod.
     const drain = ok`drain drained --force --timeout=20s`;
     await ok`wait --for=jsonpath={.metadata.deletionTimestamp} pod/guest --timeout=10s`;
     await ok`delete pod guest --force`;
@@ -100,7 +100,7 @@ describe('a node', () => {
 });
 
 describe('a pod', () => {
-  it('on a node ends gracefully: it stays, marked, until somebody says that it has ended', async () => {
+  it('on a Node stays Terminating until it is deleted with a zero grace period', async () => {
     const { ok, fails, feed } = await desk.namespace();
     await feed(on('guest', 'nowhere')).ok`create -f -`;
     await ok`delete pod guest --wait=false --grace-period=60`;
@@ -113,7 +113,7 @@ describe('a pod', () => {
     expect(await fails`get pod guest`).toContain('not found');
   });
 
-  it('keeps its spec and its quality of service when its status is replaced', async () => {
+  it('keeps its spec and QoS class when its status is replaced', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     const reported = pod('valid-pod', 'ignored').concat(
@@ -147,7 +147,7 @@ describe('a pod', () => {
     );
   });
 
-  it('takes an ephemeral container through `kubectl debug` only', async () => {
+  it('accepts an ephemeral container only through `kubectl debug`', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     await ok`debug valid-pod --image=busybox --profile=general --attach=false -c spy`;
@@ -158,7 +158,7 @@ describe('a pod', () => {
     expect(refused.stderr).toContain('pod updates may not change fields other than');
   });
 
-  it('without a node has nobody to talk to', async () => {
+  it('without a Node has no logs and rejects attach and exec', async () => {
     const { fails, feed, ok } = await desk.namespace();
     await feed(pod()).ok`create -f -`;
     expect(await ok`logs valid-pod`).toBe('');
@@ -169,7 +169,7 @@ describe('a pod', () => {
     );
   });
 
-  it('is described with everything one put into it', async () => {
+  it('is described with its volumes, environment and probes', async () => {
     const { ok, feed } = await desk.namespace();
     const rich = pod()
       .replace('containers:', 'volumes: [{name: v, configMap: {name: conf}}]\n  containers:')

@@ -1,4 +1,4 @@
-// The cluster as it was: `frontdesk at`, `log` and `blame`, with the real kubectl.
+// Tests historical reads with `frontdesk at`, `log` and `blame`, using kubectl.
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -37,7 +37,7 @@ let pastKubeconfig = '';
 
 const frontdesk = (...args: string[]): ReturnType<typeof runCommand> =>
   runCommand([...args, '--kubeconfig', desk.server.kubeconfigPath]);
-/** kubectl after `eval "$(frontdesk at …)"`. */
+/** Runs kubectl with the kubeconfig from `frontdesk at`. */
 const then = (...args: string[]): Promise<Output> =>
   desk.kubectl.run(['--namespace', shell.namespace, ...args], '', {
     environment: { KUBECONFIG: pastKubeconfig },
@@ -62,26 +62,26 @@ afterAll(async () => {
   await desk.close();
 });
 
-describe('kubectl in the past', () => {
+describe('kubectl at a past revision', () => {
   it('shows objects as they were', async () => {
     expect((await then('get', 'deployment', 'web', '-o', 'wide')).stdout).toContain('nginx:1.29');
     expect((await then('describe', 'deployment', 'web')).stdout).toContain('nginx:1.29');
     expect(await shell.ok`get deployment web -o wide`).toContain('nginx:1.30');
   });
 
-  it('knows the custom resources of then', async () => {
+  it('serves the CRDs that existed at that revision', async () => {
     expect((await then('get', 'wd', 'one', '-o', 'yaml')).stdout).toContain('  size: big\n');
     expect((await then('api-resources')).stdout).toContain('past.example.com/v1');
     expect((await then('explain', 'widget.spec')).stdout).toContain('How big.');
   });
 
-  it('changes nothing, and says why', async () => {
+  it('rejects writes as read-only', async () => {
     const { code, stderr } = await then('delete', 'deployment', 'web');
     expect(code).toBe(1);
     expect(stderr).toContain(`revision ${revision} is historical and read-only`);
   });
 
-  it('watches what stands still', async () => {
+  it('watches the historical state without later events', async () => {
     const { stdout, stderr } = await then(
       'get',
       'deployments',
@@ -93,7 +93,7 @@ describe('kubectl in the past', () => {
     expect(stderr).not.toContain('Error');
   });
 
-  it('tells a watch the state of then, or what came between', async () => {
+  it('sends a watch the initial state or the events up to that revision', async () => {
     const path = `/at/${revision}/apis/past.example.com/v1/widgets?watch=1&timeoutSeconds=1`;
     const state = `${path}&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
     const types = async (url: string): Promise<string[]> =>
@@ -103,31 +103,31 @@ describe('kubectl in the past', () => {
     expect(await types(`${path}&resourceVersion=${revision}`)).toEqual([]);
   });
 
-  it('leads back', async () => {
+  it('returns to the original kubeconfig with `at now`', async () => {
     const back = await runCommand(['at', 'now', '--kubeconfig', pastKubeconfig]);
     expect(back.stdout).toBe(
       `export KUBECONFIG=${desk.server.kubeconfigPath}; rm -rf ${dirname(pastKubeconfig)}\n`,
     );
   });
 
-  it('says what there is when a revision is not', async () => {
+  it('reports the newest revision if a future one is requested', async () => {
     const { code, stdout, stderr } = await frontdesk('at', '999999');
     expect(code).toBe(1);
-    // What stands behind `eval "$(…)" &&` is not done in the present.
+    // Printing `false` stops a command after `eval "$(…)" &&` from running on the live cluster.
     expect(stdout).toBe('false\n');
     expect(stderr).toMatch(/revision 999999 is in the future: the current revision is \d+/);
   });
 });
 
 describe('the history of an object', () => {
-  it('tells the newest change first, with who and what', async () => {
+  it('lists changes newest first, with the user, field manager and fields', async () => {
     const { stdout } = await frontdesk('log', 'deploy/web', '-n', shell.namespace);
     expect(stdout).toMatch(
       /^revision \d+ {2}\S+ \S+ {2}updated by kubernetes-admin with kubectl-set\n.*"nginx:1\.29" → "nginx:1\.30"\n\nrevision \d+ .*created by/,
     );
   });
 
-  it('is told of what is gone, by the definitions of then', async () => {
+  it('is available for a deleted custom resource through the historical CRD', async () => {
     const { stdout } = await runCommand([
       'log',
       'widget',
@@ -140,13 +140,13 @@ describe('the history of an object', () => {
     expect(stdout).toContain('created by kubernetes-admin');
   });
 
-  it('marks each line with its last change', async () => {
+  it('attributes each line to its last change in blame', async () => {
     const { stdout } = await frontdesk('blame', 'deployment', 'web', '-n', shell.namespace);
     expect(stdout).toMatch(/kubectl-set +- image: nginx:1\.30\n/);
     expect(stdout).toMatch(/kubectl-create +app: web\n/);
   });
 
-  it('says so when there is none', async () => {
+  it('is reported as missing for an object that never existed', async () => {
     const { code, stderr } = await frontdesk('log', 'cm/nothing');
     expect(code).toBe(1);
     expect(stderr).toMatch(/there is no configmap\/nothing, and was none since revision \d+\n$/);

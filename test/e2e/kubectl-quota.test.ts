@@ -1,4 +1,4 @@
-// Quotas and limit ranges as kubectl shows them and meets them.
+// Tests how ResourceQuotas are enforced and displayed with kubectl.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 
@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-it('a quota counts what is there, refuses what is too much and is described with the namespace', async () => {
+it('a ResourceQuota tracks usage, rejects excess objects and appears in describe namespace', async () => {
   const { namespace, ok, fails } = await desk.namespace();
   await ok`create configmap first`;
   expect(await ok`create quota small --hard=configmaps=2,pods=1`).toContain('created');

@@ -1,4 +1,4 @@
-// Services as kubectl makes and changes them: cluster IPs, node ports, types, and what may not change.
+// Tests Services with kubectl: cluster IPs, node ports, type changes and immutable fields.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KubectlDesk } from './kubectl-fixture.js';
 import { documents, service } from './kubectl-manifests.js';
@@ -13,12 +13,12 @@ const clusterIp = 'jsonpath={.spec.clusterIP}';
 const nodePort = 'jsonpath={.spec.ports[0].nodePort}';
 
 describe('a service', () => {
-  it('gets an address of the range, or the one it asks for if that is free', async () => {
+  it('gets a cluster IP from the range, or the requested one if it is free', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(documents(service('any'), service('headless', 'clusterIP: None'))).ok`create -f -`;
     expect(await ok`get service any -o ${clusterIp}`).toMatch(/^10\.0\.0\.\d+$/);
     expect(await ok`get service headless -o ${clusterIp}`).toBe('None');
-    // Of the part of the range that nobody gets unasked.
+    // This address is in the static band, which dynamic allocation avoids.
     await feed(service('named', 'clusterIP: 10.0.0.7, ports: [{port: 1}]')).ok`create -f -`;
     const again = feed(service('again', 'clusterIP: 10.0.0.7, ports: [{port: 1}]'));
     expect(await again.fails`create -f -`).toBe(
@@ -32,7 +32,7 @@ describe('a service', () => {
     );
   });
 
-  it('may not change its address', async () => {
+  it('cannot change its cluster IP', async () => {
     const { fails, feed } = await desk.namespace();
     await feed(service('web')).ok`create -f -`;
     const patch = '{"spec":{"clusterIP":"10.0.0.8","clusterIPs":["10.0.0.8"]}}';
@@ -41,7 +41,7 @@ describe('a service', () => {
     );
   });
 
-  it('gets a node port, and only one service has it', async () => {
+  it('gets a unique node port', async () => {
     const { ok, fails } = await desk.namespace();
     await ok`create service nodeport one --tcp=80`;
     const port = Number(await ok`get service one -o ${nodePort}`);
@@ -57,7 +57,7 @@ describe('a service', () => {
     await ok`create service nodeport two --tcp=80 --node-port=${String(port)}`;
   });
 
-  it('changes its type, taking and giving back what the type needs', async () => {
+  it('allocates and releases cluster IPs and node ports when its type changes', async () => {
     const { ok, feed } = await desk.namespace();
     await feed(service('web')).ok`apply -f -`;
     const external = 'type: ExternalName, externalName: example.com';
@@ -73,7 +73,7 @@ describe('a service', () => {
     );
   });
 
-  it('needs names where there are several ports, and each once', async () => {
+  it('requires unique port names if it has several ports', async () => {
     const { feed } = await desk.namespace();
     const both =
       'ports: [{port: 53, protocol: TCP, name: tcp}, {port: 53, protocol: UDP, name: udp}]';
@@ -116,7 +116,7 @@ ports: [{name: http, port: 8080, protocol: TCP}]
     expect(await ok`get service web`).toContain('203.0.113.9');
   });
 
-  it('stands for the API server itself in the default namespace', async () => {
+  it('named kubernetes in the default namespace points to the API server', async () => {
     const { ok } = desk.cluster;
     expect(await ok`get service kubernetes -o ${clusterIp}`).toBe('10.0.0.1');
     const { port } = new URL(desk.server.url);

@@ -1,5 +1,5 @@
-// What the server does to protect itself, seen from outside: watchers that do not read are cut off, connections
-// are counted, and it stops at once whatever is open.
+// Tests the server's self-protection: slow watcher termination, the connection limit and prompt
+// shutdown.
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { startApi, type Api } from '../support/api-server.js';
 import { runCommand } from '../support/server-process.js';
@@ -16,7 +16,7 @@ afterEach(async () => {
 });
 
 describe('the server', () => {
-  it('cuts off a watcher that does not read, and serves the others', async () => {
+  it('disconnects a watcher that does not read, and keeps serving the others', async () => {
     const { api } = await start('--request-timeout=2s');
     await api.post(configMaps, { metadata: { name: 'big' } });
     const asleep = await api.open('GET', `${configMaps}?watch=1`);
@@ -44,7 +44,7 @@ describe('the server', () => {
     const sockets = await Promise.all(Array.from({ length: 5 }, () => api.socket()));
     await expect(api.get('/readyz')).rejects.toThrow(/ECONN|socket/);
     for (const socket of sockets) socket.destroy();
-    // The places are free as soon as the server has seen the ends.
+    // The slots become free once the server notices the closed connections.
     let isServed = false;
     while (!isServed)
       isServed = await api.get('/readyz').then(
@@ -53,7 +53,7 @@ describe('the server', () => {
       );
   });
 
-  it('stops at once with watches, idle connections and half a request open', async () => {
+  it('stops promptly with watches, idle connections and a partial request open', async () => {
     const { api, server } = await start();
     const watches = await Promise.all(
       Array.from({ length: 100 }, () => api.watch('/api/v1/namespaces?watch=1')),
@@ -66,7 +66,7 @@ describe('the server', () => {
     idle.on('error', () => undefined).resume();
     const startedAt = performance.now();
     expect(await server.stop()).toEqual({ code: 0, signal: null });
-    // A second is promised; machines that run many tests at once get two.
+    // The target is one second. Allow two on machines that run many tests in parallel.
     expect(performance.now() - startedAt).toBeLessThan(2000);
     await Promise.all(watches.map((watch) => watch.ended));
     running = undefined;
@@ -74,7 +74,7 @@ describe('the server', () => {
   });
 
   it.each(['10.0.0.0/30', '10.0.0.0/32', 'fd00::/127'])(
-    'refuses %s for Services',
+    'rejects the Service IP range %s as too small',
     async (range) => {
       const { code, stderr } = await runCommand(['serve', `--service-cluster-ip-range=${range}`]);
       expect(code).toBe(2);

@@ -1,5 +1,5 @@
-// Lists over raw HTTP: pages of one snapshot while others write, what is left to come, the past, and what the
-// server has forgotten.
+// Tests lists over HTTP: consistent pagination during writes, remainingItemCount, past
+// resourceVersions and compaction.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Answer, ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
@@ -59,14 +59,14 @@ async function pages(
       const left = total - names.length;
       expect(remainingItemCount).toBe(left === 0 ? undefined : left);
     }
-    token = next as string | undefined; // as: it is text when there is one
+    token = next as string | undefined; // Safe because the token is a string if present.
     await between?.();
   }
   return { names, versions };
 }
 
-describe('a list in pages', () => {
-  it('is one snapshot in order, whatever the sizes and whoever writes meanwhile', async () => {
+describe('a paginated list', () => {
+  it('is one ordered snapshot for any page size, despite concurrent writes', async () => {
     let count = 0;
     const { names, versions } = await pages('', [7, 3, 11], async () => {
       const name = `t-0${String((count += 1))}x`;
@@ -78,18 +78,18 @@ describe('a list in pages', () => {
     expect(versions.size).toBe(1);
   });
 
-  it('with a selector has full pages of what is selected', async () => {
+  it('with a selector returns only matching objects', async () => {
     const { names } = await pages('&labelSelector=odd%3D1', [6]);
     expect(names).toEqual(everything.filter((_, at) => at % 2 === 1));
   });
 
-  it('that fits in one page is whole', async () => {
+  it('has no continue token if it fits in one page', async () => {
     const page = await api.get(`${templates}?limit=500`);
     expect(namesOf(page)).toEqual(everything);
     expect(Object.keys(metadataOf(page))).toEqual(['resourceVersion']);
   });
 
-  it('refuses a token and a version at once', async () => {
+  it('rejects a continue token combined with a resourceVersion', async () => {
     const { continue: token } = metadataOf(await api.get(`${templates}?limit=1`));
     const answer = await api.get(`${templates}?continue=${String(token)}&resourceVersion=5`);
     expectFailure(
@@ -99,15 +99,15 @@ describe('a list in pages', () => {
     );
   });
 
-  it('refuses a token of another kind of list', async () => {
+  it('returns no items for a continue token from another resource', async () => {
     const { continue: token } = metadataOf(await api.get(`${templates}?limit=1`));
     const answer = await api.get(`/api/v1/nodes?limit=1&continue=${String(token)}`);
     expect([answer.code, answer.json['items']]).toEqual([200, []]);
   });
 });
 
-describe('a list of the past', () => {
-  it('at exactly a version shows that moment', async () => {
+describe('a list at a resourceVersion', () => {
+  it('returns that snapshot with Exact and a newer one with NotOlderThan', async () => {
     const before = await api.get(templates);
     await api.delete(`${templates}/${nameOf(0)}`);
     const at = String(metadataOf(before)['resourceVersion']);
@@ -124,7 +124,7 @@ describe('a list of the past', () => {
     });
   });
 
-  it('that has not come is refused with the cause clients look for', async () => {
+  it('in the future is rejected with the cause ResourceVersionTooLarge', async () => {
     for (const match of ['Exact', 'NotOlderThan']) {
       const answer = await api.get(
         `${templates}?resourceVersion=999999&resourceVersionMatch=${match}`,
@@ -136,7 +136,7 @@ describe('a list of the past', () => {
     }
   });
 
-  it('that is forgotten is gone, with a token that goes on in the present', async () => {
+  it('that was compacted returns 410 with a token to continue at the latest revision', async () => {
     const first = await api.get(`${templates}?limit=10`);
     const { continue: token, resourceVersion: then } = metadataOf(first);
     const added = 't-010-new';
@@ -160,7 +160,7 @@ describe('a list of the past', () => {
     await api.delete(`${templates}/${added}`);
   });
 
-  it('that is forgotten cannot be listed exactly', async () => {
+  it('that was compacted is rejected with Exact', async () => {
     const { resourceVersion } = metadataOf(await api.get(templates));
     await api.patch(`${templates}/${nameOf(1)}`, 'merge', { metadata: { labels: { n: 'y' } } });
     await server.compact(String(resourceVersion));

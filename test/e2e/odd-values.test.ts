@@ -1,5 +1,5 @@
-// Values that are easy to damage on the way: integers beyond doubles, names of JavaScript's own, text of all kinds.
-// They come back as they went in, through every way of writing and reading.
+// Tests that large integers, JavaScript property names and unusual strings round-trip through every
+// read and write path.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
@@ -18,7 +18,7 @@ const pods = '/api/v1/namespaces/default/pods';
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const json = { headers: { 'Content-Type': 'application/json' } };
 
-describe('an integer that no double holds', () => {
+describe('an integer beyond double precision', () => {
   const spec = `{"terminationGracePeriodSeconds":9223372036854775807,"containers":[{"name":"c","image":"i"}]}`;
   const exact = '"terminationGracePeriodSeconds":9223372036854775807';
 
@@ -52,8 +52,8 @@ describe('an integer that no double holds', () => {
   });
 });
 
-describe('a key with a meaning in JavaScript', () => {
-  it('is a key like any other', async () => {
+describe('a key that names an Object.prototype property', () => {
+  it('is stored like any other key', async () => {
     const data = '{"__proto__":"a","constructor":"b","hasOwnProperty":"c","toString":"d"}';
     const created = await api.post(configMaps, `{"metadata":{"name":"keys"},"data":${data}}`, json);
     expect(created.code).toBe(201);
@@ -74,13 +74,13 @@ describe('a key with a meaning in JavaScript', () => {
   });
 });
 
-describe('text', () => {
+describe('a string', () => {
   it.each([
     ['of many scripts', 'grüße, мир, 世界, 👩‍👩‍👧, ‮right to left'],
     ['with control characters', '\0 \x01 \x1f \x7f \u0085 \u2028 \u2029 \\ " /'],
     ['that looks like other values', 'null'],
     ['with white space around it', '  \t\r\n '],
-  ])('%s comes back the same', async (what, value) => {
+  ])('%s round-trips unchanged', async (what, value) => {
     const name = what.replaceAll(' ', '-');
     const created = await api.post(configMaps, { metadata: { name }, data: { value } });
     expect(created.json['data']).toEqual({ value });
@@ -93,7 +93,7 @@ describe('text', () => {
     expect(again.json).toEqual(created.json);
   });
 
-  it('that is no UTF-8 is stored as what can be read of it', async () => {
+  it('with invalid UTF-8 is stored with replacement characters', async () => {
     const bytes = Buffer.concat([
       Buffer.from('{"metadata":{"name":"broken"},"data":{"k":"a'),
       Uint8Array.of(0xff),

@@ -1,5 +1,5 @@
-// API servers over a real etcd (--etcd-servers): what they do while it is away and when it is back, several of them over
-// one etcd, its flags, and what etcdctl sees and does beside them.
+// Tests API servers on a real etcd (--etcd-servers): outages and recovery, several servers on one
+// etcd, the storage flags, and access with etcdctl.
 import { afterEach, expect, it } from '@jest/globals';
 import { rm } from 'node:fs/promises';
 import { ApiClient, type Answer, type Json } from '../support/api-client.js';
@@ -17,7 +17,7 @@ const configmap = (name: string, data: Record<string, string> = {}) => ({
   data,
 });
 
-describeWithEtcd('API servers over a real etcd', () => {
+describeWithEtcd('API servers on a real etcd', () => {
   const closing: (() => Promise<unknown>)[] = [];
   afterEach(async () => {
     for (const close of closing.splice(0).reverse()) await close();
@@ -42,7 +42,7 @@ describeWithEtcd('API servers over a real etcd', () => {
     return { server, api };
   };
 
-  it('lose nothing while etcd is killed, and say what is the matter meanwhile', async () => {
+  it('return 503 while etcd is down and lose no events', async () => {
     const etcd = await startEtcd();
     const { api } = await startServer(etcd);
     const resourceVersion = String(metadataOf((await api.get(configmaps)).json)['resourceVersion']);
@@ -73,13 +73,13 @@ describeWithEtcd('API servers over a real etcd', () => {
     watch.close();
   }, 60_000);
 
-  it('give out every cluster IP and node port once, whichever server is asked', async () => {
+  it('allocate unique cluster IPs and node ports across servers', async () => {
     const etcd = await startEtcd();
     const flags = [
       '--service-cluster-ip-range=10.0.0.0/24',
       '--service-node-port-range=30000-30099',
     ];
-    // At once, as the servers of a new cluster start.
+    // Start the servers concurrently, as in a new cluster.
     const [one, two] = await Promise.all([
       startServer(etcd, ...flags),
       startServer(etcd, ...flags),
@@ -96,15 +96,16 @@ describeWithEtcd('API servers over a real etcd', () => {
       ),
     );
     expect(answers.map(({ code }) => code)).toEqual(answers.map(() => 201));
-    const specs = answers.map(({ json }) => json['spec'] as ServiceSpec); // as: they were created
+    // Safe because the Services were created.
+    const specs = answers.map(({ json }) => json['spec'] as ServiceSpec);
     expect(new Set(specs.map(({ clusterIP }) => clusterIP)).size).toBe(60);
     expect(new Set(specs.map(({ ports }) => ports[0]?.nodePort)).size).toBe(60);
     const lists = await Promise.all([one, two].map(({ api }) => api.get(services)));
-    // And `kubernetes`.
+    // The list includes the `kubernetes` Service.
     for (const { json } of lists) expect(json['items']).toHaveLength(61);
   }, 60_000);
 
-  it('see each other: objects, watches, custom resources and the end of namespaces', async () => {
+  it('share objects, watch events, CRDs and namespace deletion', async () => {
     const etcd = await startEtcd();
     const [one, two] = [await startServer(etcd), await startServer(etcd)];
     const watch = await two.api.watch(`${configmaps}?watch=1`);
@@ -135,7 +136,7 @@ describeWithEtcd('API servers over a real etcd', () => {
     expect((await one.api.post(crds, definition)).code).toBe(201);
     const widgets = '/apis/example.com/v1/namespaces/default/widgets';
     for (const { api } of [one, two]) while ((await api.get(widgets)).code !== 200);
-    // Whichever leads empties the namespace.
+    // The server that leads the controllers empties the namespace.
     const namespaces = '/api/v1/namespaces';
     const metadata = { name: 'doomed' };
     await one.api.post(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata });
@@ -144,7 +145,7 @@ describeWithEtcd('API servers over a real etcd', () => {
     while ((await one.api.get(`${namespaces}/doomed`)).code !== 404);
   }, 60_000);
 
-  it('hand the controllers over when the server that runs them stops', async () => {
+  it('fail over the controllers when the server that runs them stops', async () => {
     const etcd = await startEtcd();
     const [one, two] = [await startServer(etcd), await startServer(etcd)];
     const holder = async (): Promise<string> =>
@@ -166,7 +167,7 @@ describeWithEtcd('API servers over a real etcd', () => {
     while ((await two.api.get(`${namespaces}/doomed`)).code !== 404);
   }, 60_000);
 
-  it('keep to --etcd-prefix and --storage-layout, and show what etcdctl writes', async () => {
+  it('honor --etcd-prefix and --storage-layout, and serve objects written with etcdctl', async () => {
     const etcd = await startEtcd();
     const flags = ['--etcd-prefix=/other', '--storage-layout=kubernetes'];
     const [plain, prefixed] = [await startServer(etcd), await startServer(etcd, ...flags)];
@@ -185,12 +186,13 @@ describeWithEtcd('API servers over a real etcd', () => {
     await etcdctl(['put', '/other/configmaps/default/copy', copy], [etcd.endpoint]);
     await watch.until(({ object }) => metadataOf(object)['name'] === 'copy');
     watch.close();
-    // A write outside the registry moves the revision: lists must not wait for an event that never comes.
+    // A write outside the prefix advances the revision without a watch event. Lists must not wait
+    // for one.
     await etcdctl(['put', 'elsewhere', '1'], [etcd.endpoint]);
     expect((await prefixed.api.get(configmaps)).code).toBe(200);
   }, 60_000);
 
-  it('stop in time although etcd does not answer', async () => {
+  it('stop in time while etcd is unresponsive', async () => {
     const etcd = await startEtcd();
     const { api, server } = await startServer(etcd);
     await etcd.pause();
@@ -201,7 +203,7 @@ describeWithEtcd('API servers over a real etcd', () => {
     etcd.resume();
   });
 
-  it('show an etcd that asks for it their certificate', async () => {
+  it('present a client certificate to etcd', async () => {
     const tls = await makeEtcdTls();
     closing.push(() => rm(tls.folder, { recursive: true, force: true }));
     const etcd = await EtcdProcess.start({ tls: tls.server });
@@ -213,7 +215,7 @@ describeWithEtcd('API servers over a real etcd', () => {
     expect((await api.get('/readyz')).code).toBe(200);
   });
 
-  it('need --etcd-servers to be called apiserver, and a store or an etcd, not both', async () => {
+  it('require a valid --etcd-servers for `apiserver`, and reject it with an embedded store', async () => {
     const alone = await runCommand(['apiserver', '--secure-port=0']);
     expect(alone).toMatchObject({ code: 2 });
     expect(alone.stderr).toContain('--etcd-servers');
@@ -233,14 +235,15 @@ interface ServiceSpec {
   readonly ports: readonly { readonly nodePort: number }[];
 }
 
-const metadataOf = (object: Json): Json => object['metadata'] as Json; // as: objects have one
+// Safe because every object has metadata.
+const metadataOf = (object: Json): Json => object['metadata'] as Json;
 
 interface Desk {
   readonly server: ServerProcess;
   readonly api: ApiClient;
 }
 
-/** Asks until the server has its etcd back. */
+/** Retries a request until the server has reconnected to etcd. */
 async function untilAnswered(ask: () => Promise<Answer>): Promise<Answer> {
   for (;;) {
     const answer = await ask();

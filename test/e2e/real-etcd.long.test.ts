@@ -1,5 +1,6 @@
-// The client over real etcds that are killed, paused, restarted and left without a quorum while it writes and watches: no
-// acknowledged write is lost, no event is lost or doubled, and whoever asks while nobody answers is told so in time.
+// Tests the etcd client while real etcd members are killed, paused, restarted or lose quorum. No
+// acknowledged write may be lost, no event lost or duplicated, and requests must fail in time
+// during an outage.
 import { afterEach, expect, it } from '@jest/globals';
 import { rm } from 'node:fs/promises';
 import {
@@ -13,7 +14,7 @@ import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { EtcdProcess, etcdctl, startEtcdCluster } from '../support/etcd-process.js';
 import { makeEtcdTls } from '../support/etcd-tls.js';
 
-describeWithEtcd('the client of a real etcd', () => {
+describeWithEtcd('the etcd client with a real etcd', () => {
   const closing: (() => Promise<unknown>)[] = [];
   afterEach(async () => {
     for (const load of loads) load.isOver = true;
@@ -49,7 +50,7 @@ describeWithEtcd('the client of a real etcd', () => {
     await new Promise((resolve) => {
       AbortSignal.timeout(500).addEventListener('abort', resolve);
     });
-    // What was answered before the pause may still arrive.
+    // Responses sent before the pause may still arrive.
     expect(load.count).toBeLessThanOrEqual(count + writerCount);
     etcd.resume();
     await load.reached(600);
@@ -66,7 +67,7 @@ describeWithEtcd('the client of a real etcd', () => {
     expect(seen).toEqual(Array.from({ length: last - 1 }, (_, i) => i + 2));
   }, 60_000);
 
-  it('says that no etcd can be reached, and goes on when one can', async () => {
+  it('fails requests while etcd is unreachable and recovers afterwards', async () => {
     const etcd = await start();
     const store = await connect([etcd]);
     await put(store, 'a', '1');
@@ -78,7 +79,7 @@ describeWithEtcd('the client of a real etcd', () => {
     expect(text((await store.range({ key: bytes('a') })).kvs[0]!.value)).toBe('1');
   });
 
-  it('tells a write that nobody answered from one that never left', async () => {
+  it('reports a timeout for a write that was sent but got no response', async () => {
     const etcd = await start();
     const store = await connect([etcd], { requestMaxMs: 600 });
     await etcd.pause();
@@ -86,15 +87,15 @@ describeWithEtcd('the client of a real etcd', () => {
     const read = codeOf(store.range(all));
     expect([await fate, await read]).toEqual(['timeout', 'timeout']);
     etcd.resume();
-    // It was carried out or it was not: 'timeout' says that nobody knows. What comes after is known again.
+    // After 'timeout', the write may or may not have been applied. Later writes are unaffected.
     await put(store, 'sure');
     const keys = (await store.range(all)).kvs.map(({ key }) => text(key));
     expect(keys.filter((key) => key !== 'maybe')).toEqual(['sure']);
   });
 
-  it('goes on with the other members when some are gone, the leader among them', async () => {
+  it('fails over to other members when a member is killed', async () => {
     const members = (await startEtcdCluster(3)).map(keep);
-    // An etcd that lost its leader answers writes after seven seconds; these ask again sooner.
+    // A member without a leader fails a write only after seven seconds, so retry sooner.
     const store = await connect(members, { requestMaxMs: 1_500 });
     const load = startLoad(store);
     const watch = followAll(store);
@@ -112,7 +113,7 @@ describeWithEtcd('the client of a real etcd', () => {
     expect(load.acknowledged.filter((key) => !now.includes(key))).toEqual([]);
   }, 60_000);
 
-  it('leaves a member without a quorum, and says so when all are', async () => {
+  it('reports the loss of quorum and recovers when members return', async () => {
     const members = (await startEtcdCluster(3)).map(keep);
     const [first, second, third] = members;
     const store = await connect(members, { requestMaxMs: 1_000 });
@@ -124,7 +125,7 @@ describeWithEtcd('the client of a real etcd', () => {
       if (!status.hasLeader) break;
     }
     expect(await codeOf(put(store, 'b'))).toBe('timeout');
-    // Which of the two it is depends on whom it asked last.
+    // The error depends on which member the client contacted last.
     expect(['timeout', 'stopped']).toContain(await codeOf(store.range(all)));
     expect((await store.range({ ...all, linearizable: false })).count).toBeGreaterThan(0);
     await Promise.all([second!.restart(), third!.restart()]);
@@ -133,7 +134,7 @@ describeWithEtcd('the client of a real etcd', () => {
     expect(first!.child.exitCode).toBeNull();
   }, 60_000);
 
-  it('carries hundreds of watches over streams that break', async () => {
+  it('resumes hundreds of watches after their streams break', async () => {
     const etcd = await start();
     const store = await connect([etcd]);
     const stop = new AbortController();
@@ -159,7 +160,7 @@ describeWithEtcd('the client of a real etcd', () => {
     stop.abort();
   }, 60_000);
 
-  it('puts big revisions together again', async () => {
+  it('reassembles large revisions from fragmented watch responses', async () => {
     const etcd = await start();
     const store = await connect([etcd]);
     const value = Buffer.alloc(14_000, 'x');
@@ -193,7 +194,7 @@ describeWithEtcd('the client of a real etcd', () => {
     }
   });
 
-  it('ends a watch that was away while its history was forgotten', async () => {
+  it('ends a watch on close, and fails a watch from a compacted revision', async () => {
     const etcd = await start();
     const store = await connect([etcd]);
     const other = await connect([etcd]);
@@ -211,12 +212,12 @@ describeWithEtcd('the client of a real etcd', () => {
     expect(await other.status()).toMatchObject({ revision: last, compactRevision: last });
   });
 
-  it('reports alarms, and refuses what etcd refuses', async () => {
+  it('reports the NOSPACE alarm and maps size errors', async () => {
     const etcd = keep(await EtcdProcess.start({ args: ['--quota-backend-bytes=1000000'] }));
     const store = await connect([etcd]);
     const big = Buffer.alloc(400_000, 'x').toString();
     let code = 'no error';
-    // etcd counts what it has committed, every tenth of a second.
+    // etcd's quota counts committed data, and it commits every 100 ms.
     for (let i = 0; i < 300 && code === 'no error'; i++)
       code = await codeOf(put(store, `k${i}`, big));
     expect(code).toBe('no-space');
@@ -225,7 +226,7 @@ describeWithEtcd('the client of a real etcd', () => {
     expect(await codeOf(put(store, 'k', tooBig))).toBe('request-too-large');
   });
 
-  it('speaks TLS with a certificate of its own, and only so to an etcd that asks for one', async () => {
+  it('connects with a client certificate, and fails without one if etcd requires it', async () => {
     const tls = await makeEtcdTls();
     closing.push(() => rm(tls.folder, { recursive: true, force: true }));
     const etcd = keep(await EtcdProcess.start({ tls: tls.server }));
@@ -239,7 +240,7 @@ describeWithEtcd('the client of a real etcd', () => {
     expect(refused).toBeInstanceOf(StoreError);
   });
 
-  it('logs in, and again when an etcd has forgotten', async () => {
+  it('authenticates, and reauthenticates when its token becomes invalid', async () => {
     const etcd = await start();
     const admin = (...args: string[]) => etcdctl(args, [etcd.endpoint]);
     await admin('role', 'add', 'writer');
@@ -256,7 +257,7 @@ describeWithEtcd('the client of a real etcd', () => {
     expect((await first).value).toMatchObject({ events: [{ type: 'put' }] });
     expect(await codeOf(put(store, 'other', '1'))).toBe('permission-denied');
     expect(await codeOf(collect(store, { ...all, startRevision: 1 }, 1))).toBe('permission-denied');
-    // Whose roles change must log in again; a new watch then cannot use the stream of the old one.
+    // A role change forces reauthentication, so a new watch cannot reuse the existing stream.
     const asRoot = (...args: string[]) => admin('--user=root:root', ...args);
     expect((await asRoot('role', 'add', 'nothing')).code).toBe(0);
     expect((await asRoot('user', 'grant-role', 'app', 'nothing')).code).toBe(0);
@@ -283,9 +284,9 @@ interface Load {
   stop(): Promise<void>;
 }
 
-/** Four writers of keys of their own; a write that fails is given up and the next key tried. */
+/** The number of concurrent writers. Each has its own keys and skips a key whose write fails. */
 const writerCount = 4;
-/** Loads of a test that failed half-way must not go on beside the next one. */
+/** The running loads, tracked so that those of a failed test stop before the next test. */
 const loads = new Set<{ isOver: boolean }>();
 
 function startLoad(store: KeyValueStore): Load {
@@ -298,7 +299,7 @@ function startLoad(store: KeyValueStore): Load {
       const key = `load/${writer}/${i}`;
       const code = await codeOf(put(store, key, 'x'));
       if (code !== 'no error') {
-        // A store that is closed refuses at once: without a turn of the event loop nothing else would run.
+        // A closed store rejects immediately, so yield to avoid starving the event loop.
         await new Promise(setImmediate);
         continue;
       }
@@ -323,12 +324,12 @@ function startLoad(store: KeyValueStore): Load {
   };
 }
 
-/** A few writes, each tried until it is acknowledged. */
+/** Makes a few writes, retrying each until it is acknowledged. */
 async function load(store: KeyValueStore): Promise<void> {
   for (let i = 0; i < 5; i++) while ((await codeOf(put(store, `late/${i}`))) !== 'no error');
 }
 
-/** Every revision that a watch of everything shows, from now on. */
+/** Starts a watch of all keys and collects the revisions that it delivers. */
 function followAll(store: KeyValueStore): { until(last: number): Promise<number[]> } {
   const stop = new AbortController();
   const seen: number[] = [];

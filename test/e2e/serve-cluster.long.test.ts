@@ -1,5 +1,5 @@
-// Three real processes, each a member of the store's cluster and an API server: one API, whichever is asked, also when the
-// leader dies.
+// Tests three processes that are each a Raft member and an API server. All must serve the same
+// data, including after the leader is killed.
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ interface Member {
   readonly dataDir: string;
   readonly etcdUrl: string;
   server: ServerProcess;
-  /** With the kubeconfig of m1, whichever member it asks. */
+  /** A client for this member that uses the kubeconfig of m1. */
   client: ApiClient;
 }
 
@@ -48,7 +48,8 @@ beforeAll(async () => {
     return { name, flags, dataDir, etcdUrl, server: await ServerProcess.start(flags, dataDir) };
   });
   for (const { name, ...rest } of await Promise.all(started)) {
-    members.set(name, { ...rest, client: undefined as never }); // as: set below, once all are there
+    // Safe because the client is set below, once all members have started.
+    members.set(name, { ...rest, client: undefined as never });
   }
   for (const name of names) await connectTo(name);
 }, 60_000);
@@ -61,7 +62,10 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** The kubeconfig of m1 comes to trust every member, and every member to trust it, as they hear of each other. */
+/**
+ * Retries until the member and the kubeconfig of m1 trust each other, which happens once the
+ * members have exchanged their CAs.
+ */
 async function connectTo(name: Name): Promise<void> {
   const { kubeconfigPath } = member('m1').server;
   await until(async () => {
@@ -73,7 +77,7 @@ async function connectTo(name: Name): Promise<void> {
   });
 }
 
-/** What another process does, and when, nobody tells this one: asked again and again until the test's own timeout. */
+/** Polls a condition in another process until it holds or the test times out. */
 async function until(holds: () => Promise<boolean>): Promise<void> {
   while (!(await holds().catch(() => false))) await pause(50);
 }
@@ -83,11 +87,13 @@ const body = (name: string): Json => ({ metadata: { name }, data: { name } });
 interface Stored {
   readonly metadata: { readonly name: string; readonly resourceVersion: string };
 }
-const metaOf = (json: Json): Stored['metadata'] => (json as unknown as Stored).metadata; // as: every answer here has it
+// Safe because every response here has metadata.
+const metaOf = (json: Json): Stored['metadata'] => (json as unknown as Stored).metadata;
 
 const create = (through: Name, name: string): Promise<Answer> => at(through).post(path, body(name));
 const listed = async (through: Name): Promise<string[]> => {
-  const { items } = (await at(through).get(path)).json as { items: Json[] }; // as: a list
+  // Safe because the response is a list.
+  const { items } = (await at(through).get(path)).json as { items: Json[] };
   return items.map((item) => metaOf(item).name);
 };
 
@@ -104,15 +110,16 @@ async function leaderAmong(candidates: readonly Name[]): Promise<Name> {
   return leader!;
 }
 
-/** Port of the server that the Service `kubernetes` leads to. */
+/** Returns the port in the Endpoints of the `kubernetes` Service. */
 async function announcedPort(through: Name): Promise<string> {
   const { json } = await at(through).get('/api/v1/namespaces/default/endpoints/kubernetes');
-  const { subsets } = json as { subsets: { ports: { port: number }[] }[] }; // as: Endpoints
+  // Safe because the response is an Endpoints object.
+  const { subsets } = json as { subsets: { ports: { port: number }[] }[] };
   return String(subsets[0]?.ports[0]?.port);
 }
 
 describeWithEtcd('three API servers with one store', () => {
-  it('take writes at any of them, and the others list them at once', async () => {
+  it('accept writes on any member, and list them immediately on the others', async () => {
     for (const [index, name] of names.entries()) {
       expect((await create(name, `from-${name}`)).code).toBe(201);
       const next = names[(index + 1) % names.length]!;
@@ -120,7 +127,7 @@ describeWithEtcd('three API servers with one store', () => {
     }
   });
 
-  it('tell watches of the same changes in the same order', async () => {
+  it('send all watchers the same events in the same order', async () => {
     const { resourceVersion } = metaOf((await at('m1').get(path)).json);
     const watches = await Promise.all(
       names.map((name) => at(name).watch(`${path}?watch=1&resourceVersion=${resourceVersion}`)),
@@ -143,7 +150,7 @@ describeWithEtcd('three API servers with one store', () => {
     for (const watch of watches) watch.close();
   });
 
-  it('show etcdctl the cluster as a real one does, and watches what etcdctl writes', async () => {
+  it('expose the registry to etcdctl, and send watch events for its writes', async () => {
     const { etcdUrl } = member('m2');
     const keys = await etcdctl(['get', '/registry', '--prefix', '--keys-only'], [etcdUrl]);
     expect(keys.stdout.split('\n')).toEqual(
@@ -163,7 +170,7 @@ describeWithEtcd('three API servers with one store', () => {
     watch.close();
   });
 
-  it('serve custom resources at all of them', async () => {
+  it('serve custom resources on every member', async () => {
     const group = '/apis/example.com/v1/namespaces/default/widgets';
     const schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
     const made = await at('m3').post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
@@ -184,7 +191,7 @@ describeWithEtcd('three API servers with one store', () => {
     expect((await at('m2').get(`${group}/w`)).code).toBe(200);
   });
 
-  it('go on when the leader is killed, with the controllers at the next; it may come back', async () => {
+  it('fail over the leader and the controllers, and let the old leader rejoin', async () => {
     const leader = await leaderAmong(names);
     expect(await Promise.all(names.map(isLeader))).toEqual(names.map((name) => name === leader));
     expect(await announcedPort(leader)).toBe(at(leader).url.port);
@@ -196,7 +203,7 @@ describeWithEtcd('three API servers with one store', () => {
     expect(await listed(other)).toContain('without-leader');
     const next = await leaderAmong(others);
     await until(async () => (await announcedPort(other)) === at(next).url.port);
-    // Emptying a namespace is a controller's work.
+    // Namespace deletion shows that the controllers are running.
     await at(other).delete('/api/v1/namespaces/work');
     await until(async () => (await at(one).get('/api/v1/namespaces/work')).code === 404);
 
@@ -207,7 +214,7 @@ describeWithEtcd('three API servers with one store', () => {
     expect(await listed(leader)).toEqual(await listed(one));
   });
 
-  it('stop when they are removed from the cluster', async () => {
+  it('exit when removed from the cluster', async () => {
     const leader = await leaderAmong(names);
     const out = names.find((name) => name !== leader)!;
     const { etcdUrl } = member(leader);
@@ -215,14 +222,14 @@ describeWithEtcd('three API servers with one store', () => {
     const [id = ''] = list.find((line) => line.includes(` ${out},`))?.split(',') ?? [];
     const { child } = member(out).server;
     const ended = once(child, 'exit');
-    // Refused for five seconds after a member came back: the cluster must be known to be healthy.
+    // The health check rejects a removal for five seconds after a member rejoins.
     await until(async () => (await etcdctl(['member', 'remove', id], [etcdUrl])).code === 0);
     expect(await ended).toEqual([0, null]);
     members.get(out)!.client.close();
     members.delete(out);
   });
 
-  it('answer without a quorum who is missing, are not ready then, and log it without a stack', async () => {
+  it('name unreachable members, fail /readyz and log no stack trace without a quorum', async () => {
     const leader = await leaderAmong([...members.keys()]);
     const left = [...members.keys()].find((name) => name !== leader)!;
     let log = '';

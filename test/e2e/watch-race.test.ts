@@ -1,5 +1,6 @@
-// Writers against list+watch: whatever moment a client lists at, the list plus the watch from its version is the
-// whole truth, each change in it once and in order. Pages and exact lists of that time are the same snapshot.
+// Tests list and watch during concurrent writes. A list plus a watch from its resourceVersion must
+// contain every change once and in order. Paginated and Exact lists at that version must return the
+// same snapshot.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { startApi, type Api } from '../support/api-server.js';
@@ -28,7 +29,7 @@ const pathOf = ({ metadata }: Json): string => {
   return `${String(namespace)}/${String(name)}`;
 };
 
-/** Random creates, updates, label changes and deletes; resolves with the number that changed something. */
+/** Makes random creates, updates, label changes and deletes, and returns how many succeeded. */
 async function write(seed: number): Promise<number> {
   const dice = new Damage(seed);
   let count = 0;
@@ -76,7 +77,7 @@ async function look(query: string, limit: number): Promise<View> {
   return { query, state, version, stream };
 }
 
-/** Items of lists say neither kind nor apiVersion. */
+/** Removes kind and apiVersion, which list items omit. */
 const stateOf = (object: Json): Json => {
   const state = { ...object };
   delete state['kind'];
@@ -89,7 +90,7 @@ function replay(state: ReadonlyMap<string, string>, events: readonly Seen[]): Ma
   let last = 0;
   for (const { type, object } of events) {
     const path = pathOf(object);
-    // An event that repeats or skips one shows here: the type would not fit what is known.
+    // A duplicate or missing event makes the event type contradict the state.
     expect([path, type === 'ADDED' ? !result.has(path) : result.has(path)]).toEqual([path, true]);
     expect(Number(versionOf(object))).toBeGreaterThan(last);
     last = Number(versionOf(object));
@@ -102,8 +103,8 @@ function replay(state: ReadonlyMap<string, string>, events: readonly Seen[]): Ma
 const sorted = (state: ReadonlyMap<string, string>): [string, string][] =>
   [...state].sort(([a], [b]) => (a < b ? -1 : 1));
 
-describe('list and watch among writers', () => {
-  it('tell the whole story once, whenever they begin', async () => {
+describe('list and watch during concurrent writes', () => {
+  it('deliver every change exactly once from any starting point', async () => {
     const whole = await look(onlyHere, 0);
     const progress = { isWriting: true };
     const writing = Promise.all(

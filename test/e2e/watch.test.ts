@@ -1,4 +1,4 @@
-// Watches over raw HTTP: where they begin, what they bring, how they end. Read next: watch-race.test.ts.
+// Tests watches over HTTP: their starting points, events and termination.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApiClient, Json } from '../support/api-client.js';
 import { expectFailure } from '../support/failure.js';
@@ -8,7 +8,7 @@ import type { Seen, WatchStream } from '../support/watch-stream.js';
 let server: PatientServer;
 let api: ApiClient;
 let namespaces = 0;
-/** Of the test's own namespace. */
+/** The ConfigMap collection path in the current test's namespace. */
 let configMaps: string;
 const open: WatchStream[] = [];
 
@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => server.stop());
 
-/** A namespace and three config maps: a and b labelled in=yes, c not. */
+/** Creates a namespace with ConfigMaps a and b labeled in=yes, and c labeled in=no. */
 async function setUp(): Promise<Json[]> {
   for (const watch of open.splice(0)) watch.close();
   const name = `watch-${String((namespaces += 1))}`;
@@ -51,7 +51,8 @@ const annotate = async (name: string, value: string): Promise<string> =>
     (await api.patch(`${configMaps}/${name}`, 'merge', { metadata: { annotations: { v: value } } }))
       .json,
   );
-const metadataOf = (object: Json): Json => object['metadata'] as Json; // as: every object has one
+// Safe because every object has metadata.
+const metadataOf = (object: Json): Json => object['metadata'] as Json;
 const versionOf = (object: Json): string => String(metadataOf(object)['resourceVersion']);
 const brief = ({ type, object }: Seen): string => `${type} ${String(metadataOf(object)['name'])}`;
 const take = async (stream: WatchStream, count: number): Promise<string[]> => {
@@ -62,7 +63,7 @@ const take = async (stream: WatchStream, count: number): Promise<string[]> => {
 
 describe('a watch', () => {
   it.each(['', 'resourceVersion=0', 'resourceVersion='])(
-    'with "%s" begins with what is there, then follows',
+    'with "%s" sends existing objects and then changes',
     async (query) => {
       await setUp();
       const stream = await watch(query);
@@ -72,7 +73,7 @@ describe('a watch', () => {
     },
   );
 
-  it('from a version brings what came later, of objects that are gone as well', async () => {
+  it('from a resourceVersion sends later events, including those of deleted objects', async () => {
     const [, , last] = await setUp();
     const modified = await annotate('a', '1');
     await api.delete(`${configMaps}/a`);
@@ -85,7 +86,7 @@ describe('a watch', () => {
     expect(metadataOf(second.object)['annotations']).toEqual({ v: '1' });
   });
 
-  it('goes on from the version of any event, missing and repeating nothing', async () => {
+  it("resumes from any event's resourceVersion without gaps or duplicates", async () => {
     const [first] = await setUp();
     const whole = await watch(`resourceVersion=${versionOf(first ?? {})}`);
     for (const value of ['1', '2', '3']) for (const name of ['a', 'c']) await annotate(name, value);
@@ -132,7 +133,7 @@ describe('a watch', () => {
     expect(await take(stream, expected.length)).toEqual(expected);
   });
 
-  it('of one name sees only that', async () => {
+  it('with a metadata.name selector sees only that object', async () => {
     await setUp();
     const stream = await watch('fieldSelector=metadata.name%3Db');
     await annotate('a', '1');
@@ -147,7 +148,7 @@ describe('a watch', () => {
     expect(stream.events.map(brief)).toEqual(['ADDED a', 'ADDED b', 'ADDED c']);
   });
 
-  it('with bookmarks gets one a minute, at the newest version though nothing of it changed', async () => {
+  it('with bookmarks gets one at the latest resourceVersion after an idle minute', async () => {
     const [, , last] = await setUp();
     const stream = await watch(`allowWatchBookmarks=true&resourceVersion=${versionOf(last ?? {})}`);
     const elsewhere = await api.post('/api/v1/namespaces', { metadata: { generateName: 'n-' } });
@@ -159,7 +160,7 @@ describe('a watch', () => {
     expect(Number(versionOf(object))).toBeGreaterThanOrEqual(Number(versionOf(elsewhere.json)));
   });
 
-  it('from a forgotten version ends with 410 in the stream', async () => {
+  it('from a compacted resourceVersion ends with a 410 ERROR event', async () => {
     const [first] = await setUp();
     await server.compact(versionOf(first ?? {}));
     for (const accept of ['application/json', 'application/json;as=Table;g=meta.k8s.io;v=v1']) {
@@ -171,7 +172,7 @@ describe('a watch', () => {
     }
   });
 
-  it('comes as tables, the columns first', async () => {
+  it('as a Table sends column definitions in the first event only', async () => {
     await setUp();
     const accept = 'application/json;as=Table;g=meta.k8s.io;v=v1';
     const stream = await watch('', { Accept: accept });
@@ -187,7 +188,7 @@ describe('a watch', () => {
     });
   });
 
-  it('comes as metadata alone, with the bookmark as well', async () => {
+  it('as PartialObjectMetadata converts bookmarks too', async () => {
     await setUp();
     const accept = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
     const stream = await watch(streaming, { Accept: accept });
@@ -203,9 +204,9 @@ describe('a watch', () => {
 const streaming =
   'sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true';
 
-describe('a streamed list', () => {
+describe('a streaming list', () => {
   it.each(['', '&resourceVersion=0', '&resourceVersion=1', '&labelSelector=in'])(
-    'brings the state%s, says where it ends, then follows',
+    'sends the initial state%s, the initial-events-end bookmark, and then changes',
     async (more) => {
       const objects = await setUp();
       const stream = await watch(streaming + more);
@@ -221,13 +222,13 @@ describe('a streamed list', () => {
     },
   );
 
-  it('of nothing is the bookmark alone', async () => {
+  it('with no matching objects sends only the bookmark', async () => {
     await setUp();
     const stream = await watch(`${streaming}&labelSelector=nobody`);
     expect((await stream.next()).type).toBe('BOOKMARK');
   });
 
-  it('without bookmarks brings none, and without initial events nothing', async () => {
+  it('omits the bookmark or the initial events if they are not requested', async () => {
     await setUp();
     const plain = await watch(streaming.replace('&allowWatchBookmarks=true', ''));
     const later = await watch(streaming.replace('Events=true', 'Events=false'));
@@ -236,7 +237,7 @@ describe('a streamed list', () => {
     expect(await take(later, 1)).toEqual(['MODIFIED b']);
   });
 
-  it('of a version that has not come is refused with the cause clients look for', async () => {
+  it('at a future resourceVersion is rejected with the cause ResourceVersionTooLarge', async () => {
     await setUp();
     const answer = await api.get(`${configMaps}?watch=1&${streaming}&resourceVersion=999999`);
     expectFailure(answer, '504 Timeout', 'Timeout: Too large resource version: 999999, current: ');

@@ -1,23 +1,23 @@
-// npm run examples: the projects below docs/examples, each as its reader would use it: copied, with the packed frontdesk and the
-// packages it names installed, and tested. A language that is not here is told by name and passed over. `npm run examples -- jest go`
-// runs those two.
+// Implements `npm run examples`. Copies each project in docs/examples, installs the packed
+// frontdesk and the project's dependencies, and runs its tests. An example whose toolchain is
+// missing is reported as skipped. `npm run examples -- jest go` runs only the named examples.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** This file runs from test/examples of the build folder. */
+/** The repository root. This file runs from test/examples in the build directory. */
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const stepUsualMaxMs = 180_000;
 
 interface Example {
   readonly folder: string;
-  /** What it needs beside Node, and the command that fails where that is missing. */
+  /** The required toolchain besides Node.js, and a command that fails if it is missing. */
   readonly needs?: { readonly name: string; readonly probe: string };
-  /** `FRONTDESK` is the packed frontdesk. */
+  /** Shell commands. `$FRONTDESK` is the path of the package tarball. */
   readonly steps: readonly string[];
-  /** Where the first one is to compile for minutes; later ones find it in Go's cache. */
+  /** A longer timeout for examples that compile for minutes when the Go build cache is cold. */
   readonly stepMaxMs?: number;
 }
 
@@ -48,7 +48,7 @@ const examples: readonly Example[] = [
   {
     folder: 'envtest',
     needs: go,
-    // vet would go through all that controller-runtime is made of, too.
+    // Disable vet, which would also analyze all of controller-runtime's dependencies.
     steps: ['KUBEBUILDER_ASSETS=$(frontdesk envtest-assets assets) go test -vet=off ./...'],
     stepMaxMs: 600_000,
   },
@@ -61,7 +61,7 @@ try {
   const environment = {
     ...process.env,
     FRONTDESK: join(place, packed()),
-    // The command `frontdesk`, which the other languages start.
+    // Provides the `frontdesk` command, which the examples in other languages start.
     PATH: [join(command, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
   };
   const failure = run(install, command, environment);
@@ -105,7 +105,7 @@ function told(folder: string, result: 'passed' | 'failed' | 'skipped', detail: s
   return result;
 }
 
-/** What the command printed if it failed, else nothing. */
+/** Runs a shell command. Returns its output if it fails, and undefined otherwise. */
 function run(
   command: string,
   cwd: string,
