@@ -1,4 +1,4 @@
-// A cluster is as new again, at the same URL: between the tests of a file.
+// Tests cluster.reset(), which restores the initial state at the same URL between tests.
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { CoreV1Api, KubeConfig, makeInformer } from '@kubernetes/client-node';
@@ -31,7 +31,7 @@ async function gone(client: LocalClient, ref: ObjectLike): Promise<void> {
 }
 
 describe('reset', () => {
-  it('brings back what the cluster held at the start, and nothing else', async () => {
+  it('restores exactly the initial objects', async () => {
     const cluster = await start({ crds: widgets, objects: configMap('settings') });
     const admin = cluster.client();
     const before = await admin.list(namespaces);
@@ -51,7 +51,7 @@ describe('reset', () => {
     await expect(admin.list({ apiVersion: `${group}/v1`, kind: 'Gadget' })).rejects.toThrow();
   });
 
-  it('lets nothing go that was on its way out: neither a namespace nor a definition empties what is back', async () => {
+  it('cancels pending namespace and CRD deletions so that restored objects survive', async () => {
     const name = 'leaving';
     const numbered = Array.from({ length: 80 }, (_, at) => `c${at}`);
     const content = numbered.flatMap((each) => [
@@ -63,7 +63,7 @@ describe('reset', () => {
     const admin = cluster.client();
     await Promise.all([admin.delete(namespace), admin.delete(widgets)]);
     await cluster.reset();
-    // Whoever was at work on the old ones has seen by then that they are back.
+    // Once another namespace has been deleted, the controllers have observed the reset.
     const other = { ...namespaces, metadata: { name: 'other' } };
     await admin.create(other);
     await admin.delete(other);
@@ -76,7 +76,7 @@ describe('reset', () => {
     expect(await admin.get(namespace)).toMatchObject({ spec: { finalizers: ['kubernetes'] } });
   });
 
-  it('keeps the APIService of a definition that was on its way out', async () => {
+  it('keeps the APIService of a CRD that was being deleted', async () => {
     const cluster = await start({ crds: widgets });
     const admin = cluster.client();
     const service = {
@@ -85,7 +85,7 @@ describe('reset', () => {
       name: `v1.${group}`,
     };
     const before = await admin.get(service);
-    // The reset meets each step of it.
+    // Vary the delay so that the reset interrupts each step of the deletion.
     for (let turns = 0; turns < 20; turns++) {
       await admin.delete(widgets);
       for (let turn = 0; turn < turns; turn++) await new Promise(setImmediate);
@@ -95,7 +95,7 @@ describe('reset', () => {
     }
   });
 
-  it('ends the deletion of an owner, which begins anew the next time: dependents go first', async () => {
+  it('cancels a foreground deletion, and a later one still deletes dependents first', async () => {
     const owner = configMap('owner');
     const cluster = await start({ objects: owner });
     const admin = cluster.client();
@@ -118,7 +118,7 @@ describe('reset', () => {
     await expect(admin.get(owned('next'))).rejects.toMatchObject({ code: 404 });
   });
 
-  it('is done, or says that the cluster is stopped, when that happens meanwhile', async () => {
+  it('either completes or reports a stopped cluster when it races with stop', async () => {
     const cluster = await start();
     const outcome = cluster.reset().then(
       () => 'done',
@@ -129,7 +129,7 @@ describe('reset', () => {
     await expect(cluster.reset()).rejects.toThrow('the cluster is stopped');
   });
 
-  it('is refused as soon as the cluster stops, though a request is still at work', async () => {
+  it('is rejected once stop is called, even while a request is in flight', async () => {
     const cluster = await start();
     const atWork = request(`${cluster.url}/api/v1/namespaces`, {
       ...credentialsOf(cluster.kubeconfig),
@@ -145,7 +145,7 @@ describe('reset', () => {
     await stopped;
   });
 
-  it('says why the store refuses it', async () => {
+  it("reports the store's error", async () => {
     const [port = 0] = await freePorts(1);
     const url = `http://127.0.0.1:${port}`;
     const cluster = await start({ listenClientUrls: [url] });
@@ -156,7 +156,7 @@ describe('reset', () => {
     expect(String(refused)).toContain('the cluster was not reset: etcdserver: corrupt cluster');
   });
 
-  it('tells open watches what has become of each object, and they go on', async () => {
+  it('sends the resulting events to open watches and keeps them open', async () => {
     const objects = ['changed', 'deleted', 'kept', 'replaced'].map(configMap);
     const cluster = await start({ objects });
     const admin = cluster.client();
@@ -172,7 +172,7 @@ describe('reset', () => {
     const next = async (): Promise<void> => {
       const { type, object } = (
         (await watch.next()) as IteratorYieldResult<WatchEvent<KubeObject>>
-      ) // as: it goes on
+      ) // Safe because the watch stays open.
       .value;
       told.push(`${type} ${object.metadata.name}`);
     };
@@ -192,7 +192,7 @@ describe('reset', () => {
     expect(told.at(-1)).toBe('ADDED later');
   });
 
-  it('does not cut off an informer that is older than the tests: it hears of each at once', async () => {
+  it('keeps an existing informer connected and up to date', async () => {
     const cluster = await start();
     const config = new KubeConfig();
     config.loadFromString(cluster.kubeconfig);
@@ -223,7 +223,7 @@ describe('reset', () => {
     expect(connected).toHaveBeenCalledTimes(1);
   });
 
-  it('keeps nothing of before: a list of then gets 410, a watch from then hears what has happened', async () => {
+  it('compacts history: an old list gets 410, but an old watch receives the changes', async () => {
     const cluster = await start();
     const admin = cluster.client();
     await admin.create(configMap('made'));

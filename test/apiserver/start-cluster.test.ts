@@ -1,4 +1,4 @@
-// The library's door, as a test of an operator uses it.
+// Tests the library entry point as an operator's test suite uses it.
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -41,7 +41,7 @@ const codeOf = (url: string, credentials: RequestOptions): Promise<number | unde
   });
 
 describe('startCluster', () => {
-  it('serves custom resources and objects from files, folders and values, with their status', async () => {
+  it('loads CRDs and objects, including status, from files, directories and values', async () => {
     const cluster = await start({
       crds: join(folder, 'crd'),
       objects: [`${folder}/obj*.yaml`, configMap('settings')],
@@ -51,7 +51,7 @@ describe('startCluster', () => {
     expect(await cluster.client().get(configMap('settings'))).toBeDefined();
   });
 
-  it('takes objects in the order given: who comes twice is changed, and the first mistake is told', async () => {
+  it('applies objects in order, updates repeated ones and reports the first error', async () => {
     const twice = [configMap('a'), configMap('b'), { ...configMap('a'), data: { last: 'yes' } }];
     const cluster = await start({ objects: twice });
     expect(await cluster.client().get(configMap('a'))).toMatchObject({ data: { last: 'yes' } });
@@ -59,7 +59,7 @@ describe('startCluster', () => {
     await expect(start({ objects: wrong })).rejects.toThrow('objects: object 2: ConfigMap B: ');
   });
 
-  it('answers a client that loads its kubeconfig, as text and as a file', async () => {
+  it('provides a loadable kubeconfig as a string and as a file', async () => {
     const cluster = await start();
     const config = new KubeConfig();
     config.loadFromString(cluster.kubeconfig);
@@ -67,12 +67,12 @@ describe('startCluster', () => {
     expect(readFileSync(cluster.kubeconfigPath, 'utf8')).toBe(cluster.kubeconfig);
   });
 
-  it('lets in whoever is added, by their own name', async () => {
+  it('issues a kubeconfig under the name of each added user', async () => {
     const cluster = await start();
     const config = new KubeConfig();
     config.loadFromString(await cluster.addUser({ name: 'bob', groups: ['ops'] }));
     expect(config.getCurrentUser()?.name).toBe('bob');
-    // What YAML takes for something else than a text.
+    // YAML would parse these names as other types if they were unquoted.
     for (const name of ['true', 'null', 'no', '1e3', 'a: "b"']) {
       config.loadFromString(await cluster.addUser({ name }));
       expect(config.getCurrentUser()?.name).toBe(name);
@@ -81,7 +81,7 @@ describe('startCluster', () => {
     expect(() => cluster.client('')).toThrow('a user needs a name');
   });
 
-  it('gives its users the groups that come with a name', async () => {
+  it('adds the groups that a user name implies', async () => {
     const cluster = await start();
     const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
     const account = cluster.client('system:serviceaccount:team:builder');
@@ -102,7 +102,7 @@ describe('startCluster', () => {
     await expect(nobody.list(namespaces)).rejects.toMatchObject({ code: 403 });
   });
 
-  it('shares neither objects nor users with a cluster beside it', async () => {
+  it('shares neither objects nor users with another cluster', async () => {
     const [one, other] = await Promise.all([start(), start()]);
     await one.client().create(configMap('mine'));
     await expect(other.client().get(configMap('mine'))).rejects.toMatchObject({ code: 404 });
@@ -111,7 +111,7 @@ describe('startCluster', () => {
     expect(await Promise.all(codes)).toEqual([200, 401]);
   });
 
-  it('lets clients in whatever its clock says: certificates go by the time of both sides', async () => {
+  it('accepts client certificates even if its clock or Date.now is faked', async () => {
     const inFortyYears = systemClock.now() + 40 * 365 * 24 * 3_600_000;
     const groups = ['system:masters'];
     const lets = async (cluster: Cluster): Promise<unknown> => {
@@ -130,7 +130,7 @@ describe('startCluster', () => {
     }
   });
 
-  it('leaves no file when it is stopped, twice at once', async () => {
+  it('removes its kubeconfig file on stop, even if stop is called twice concurrently', async () => {
     const cluster = await start();
     const path = cluster.kubeconfigPath;
     await Promise.all([cluster.stop(), cluster.stop()]);
@@ -138,7 +138,7 @@ describe('startCluster', () => {
     expect(() => cluster.kubeconfigPath).toThrow('the cluster is stopped');
   });
 
-  it('stops while requests and watches run: all of them end', async () => {
+  it('ends all in-flight requests and watches on stop', async () => {
     const cluster = await start();
     const admin = cluster.client();
     const watch = admin.watch(namespaces)[Symbol.asyncIterator]();
@@ -152,7 +152,7 @@ describe('startCluster', () => {
     while (last.done !== true) last = await watch.next();
   });
 
-  it('gives up with the reason of its signal, also while it waits for an etcd', async () => {
+  it('rejects with the abort reason of its signal, even while waiting for etcd', async () => {
     const reason = new Error('no time');
     const giveUp = new AbortController();
     const starting = start({ etcdServers: ['http://127.0.0.1:1'], signal: giveUp.signal });
@@ -160,7 +160,7 @@ describe('startCluster', () => {
     await expect(starting).rejects.toBe(reason);
   });
 
-  it('has methods that may be taken off it, and off its clients', async () => {
+  it('has methods that can be destructured, as do its clients', async () => {
     const { client, addUser, reset, stop } = await start();
     const { create, get } = client();
 
@@ -171,7 +171,7 @@ describe('startCluster', () => {
     await stop();
   });
 
-  it('logs what callers are warned of, whether they listen or not, each once', async () => {
+  it('logs each API warning once', async () => {
     const warnings: string[] = [];
     const log = ({ warning }: LogLine): void => {
       if (warning !== undefined) warnings.push(warning);

@@ -1,4 +1,4 @@
-// Encryption at rest: what lies in the store, who reads it, and how keys are changed while the server runs.
+// Tests encryption at rest: stored values, reads, and key rotation while the server runs.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -45,10 +45,10 @@ const secret = (name: string) => ({
   stringData: { word: 'hush' },
 });
 
-/** What lies at a key, as its readable beginning. */
+/** Returns the raw stored value of a key as a string. */
 async function stored(path: string): Promise<string> {
   const answer = await server.ask(`/inspect/v1/keys?prefix=/registry/${path}`);
-  // as: one key is asked for
+  // Safe because the inspect endpoint returns this shape.
   const { keys } = answer.json as { keys: { bytes?: string; value?: unknown }[] };
   const [found] = keys;
   return found?.bytes === undefined
@@ -57,7 +57,7 @@ async function stored(path: string): Promise<string> {
 }
 
 describe('an object of an encrypted resource', () => {
-  it('is read as ever, while nobody can read it in the store', async () => {
+  it('is encrypted in the store and decrypted on read', async () => {
     expect(await server.post(secrets, secret('plain'))).toMatchObject({ code: 201 });
     await server.post(configmaps, configmap('boxed', { word: 'hush' }));
     const [read, list] = [await server.ask(`${secrets}/plain`), await server.ask(secrets)];
@@ -69,7 +69,7 @@ describe('an object of an encrypted resource', () => {
     expect(await stored('namespaces/default')).toContain('"kind":"Namespace"');
   });
 
-  it('is told to watches, and conflicts as ever', async () => {
+  it('is decrypted for watches and still detects conflicts', async () => {
     await server.post(secrets, secret('seen'));
     const changed = { ...secret('seen'), metadata: { name: 'seen', resourceVersion: '1' } };
     const answer = await server.ask(`${secrets}/seen`, {
@@ -84,8 +84,8 @@ describe('an object of an encrypted resource', () => {
   });
 });
 
-describe('a new key', () => {
-  it('writes from now on; the old one is read until what it wrote is written again', async () => {
+describe('key rotation', () => {
+  it('encrypts with the new key and decrypts with the old one until an object is rewritten', async () => {
     await server.post(secrets, secret('old'));
     await writeFile(file, configuration('b', 'a'));
     await untilKeyWrites('b');
@@ -97,14 +97,14 @@ describe('a new key', () => {
     expect(await stored('secrets/default/old')).toMatch(/^k8s:enc:aesgcm:v1:b:/);
   });
 
-  it('that cannot be used changes nothing', async () => {
+  it('keeps the previous configuration if the new one is invalid', async () => {
     await writeFile(file, configuration('b').replace(secretOf('b'), 'short'));
     clock.pass(5_000);
     expect((await server.post(secrets, secret('later'))).code).toBe(201);
     expect(await stored('secrets/default/later')).toMatch(/^k8s:enc:aesgcm:v1:b:/);
   });
 
-  it('is not enough for what became of an object, which says so', async () => {
+  it("reports a failure in an object's history once its old key is removed", async () => {
     await writeFile(file, configuration('d', 'b'));
     await untilKeyWrites('d');
     const { text } = await server.ask(`/inspect/v1/changes?of=${secrets}/old`);
@@ -114,7 +114,7 @@ describe('a new key', () => {
   });
 });
 
-it('after a start that failed nobody looks at the file any more', async () => {
+it('stops watching the configuration file after a failed start', async () => {
   await writeFile(file, configuration('a'));
   const flags = [
     `--data-dir=${file}`,

@@ -1,4 +1,5 @@
-// Sealed values: those that a real kube-apiserver wrote are read, and what cannot be read says why.
+// Tests decryption of values written by a real kube-apiserver, and the errors for values that
+// cannot be decrypted.
 import { describe, expect, it } from '@jest/globals';
 import { readEncryptionConfig } from '../../../apiserver/encryption/encryption-config.js';
 import { openValue, sealValue } from '../../../apiserver/encryption/value-transformer.js';
@@ -9,7 +10,7 @@ import { isDated, unreadable } from '../../../apiserver/storage/decryption-state
 const secret = 'a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** As kube-apiserver 1.34.3 put them into its etcd, with `--storage-media-type=application/json`. */
+/** Values that kube-apiserver 1.34.3 wrote to etcd with `--storage-media-type=application/json`. */
 const written = {
   aesgcm: {
     plural: 'secrets',
@@ -58,12 +59,12 @@ describe.each(Object.entries(written))('%s', (name, { plural, name: object, valu
   const at = bytes(`/registry/${plural}/default/${object}`);
   const sealed = Buffer.from(value, 'base64');
 
-  it('reads what kube-apiserver wrote', async () => {
+  it('decrypts a value written by kube-apiserver', async () => {
     const plain = openValue(await keysOf(provider(name), plural), sealed, at);
     expect(JSON.parse(Buffer.from(plain).toString())).toMatchObject({ metadata: { name: object } });
   });
 
-  it('reads what it wrote itself, however long', async () => {
+  it('round-trips values of any length', async () => {
     const keys = await keysOf(provider(name));
     for (const length of [0, 1, 15, 16, 17, 100_000]) {
       const plain = Buffer.alloc(length, 'x');
@@ -73,7 +74,7 @@ describe.each(Object.entries(written))('%s', (name, { plural, name: object, valu
     }
   });
 
-  it('says why it does not read what was changed, or written with another secret', async () => {
+  it('reports an error for a wrong secret or a truncated value', async () => {
     const keys = await keysOf(provider(name, 'key1', secret.replace('a2', 'b2')));
     expect(whyUnread(openValue(keys, sealed, at))).toMatch(
       /^Internal error occurred: unable to transform key "[^"]+": (cipher: message authentication failed|invalid padding on input)$/,
@@ -85,9 +86,9 @@ describe.each(Object.entries(written))('%s', (name, { plural, name: object, valu
 
 const whyUnread = (value: Uint8Array): string => unreadable(value, new Error('no JSON')).message;
 
-describe('the order of keys', () => {
+describe('provider order and binding', () => {
   const at = bytes('/registry/secrets/default/s');
-  it('decides who writes; what others wrote is to be written again', async () => {
+  it('encrypts with the first key and marks values of other keys as stale', async () => {
     const before = await keysOf(`${provider('aesgcm', 'old')}, {identity: {}}`);
     const now = await keysOf(
       `${provider('secretbox', 'new')}, ${provider('aesgcm', 'old')}, {identity: {}}`,
@@ -103,13 +104,13 @@ describe('the order of keys', () => {
     expect([old, plain, own].map(isDated)).toEqual([true, true, false]);
   });
 
-  it('with AES-GCM a value is read only where it was put', async () => {
+  it('AES-GCM rejects a value that was moved to another storage key', async () => {
     const keys = await keysOf(provider('aesgcm'));
     const moved = openValue(keys, sealValue(keys, bytes('{}'), at), bytes('/registry/secrets/x/s'));
     expect(whyUnread(moved)).toContain('message authentication failed');
   });
 
-  it('without identity nothing plain is read, and identity reads nothing encrypted', async () => {
+  it('plaintext requires the identity provider, which rejects encrypted values', async () => {
     const keys = await keysOf(provider('aesgcm'));
     expect(whyUnread(openValue(keys, bytes('{}'), at))).toContain('no matching prefix found');
     const sealed = sealValue(keys, bytes('{}'), at);
@@ -117,45 +118,48 @@ describe('the order of keys', () => {
   });
 });
 
-describe('a key that is missing', () => {
+describe('a missing encryption key', () => {
   const at = bytes('/registry/secrets/default/s');
   const other = secret.replace('a2', 'b2');
 
-  // As kube-apiserver 1.36.3 says of each.
+  // The expected messages are those of kube-apiserver 1.36.3.
   it.each([
     [provider('aesgcm', 'other'), 'no matching key was found for the provided AES transformer'],
     [provider('aesgcm', 'key1', other), 'cipher: message authentication failed'],
     [provider('secretbox'), 'no matching prefix found'],
     ['{identity: {}}', 'no matching prefix found'],
-  ])('is told of also where identity follows: %s', async (providers, why) => {
+  ])('is reported even if the identity provider follows: %s', async (providers, why) => {
     const sealed = sealValue(await keysOf(provider('aesgcm')), bytes('{}'), at);
     const keys = await keysOf(`${providers}, {identity: {}}`);
     expect(whyUnread(openValue(keys, sealed, at))).toMatch(new RegExp(`: ${why}$`));
   });
 
-  it.each([10, 100_000])('counts once it is there, for what lies in memory: %d', async (length) => {
-    const right = await keysOf(provider('aesgcm'));
-    let now = await keysOf(provider('aesgcm', 'other'));
-    const object = {
-      kind: 'Secret',
-      apiVersion: 'v1',
-      metadata: { name: 's' },
-      x: 'x'.repeat(length),
-    };
-    const sealed = sealValue(right, bytes(JSON.stringify(object)), at);
-    const entry = new StoredEntry(
-      reader,
-      at.toString(),
-      7,
-      openValue(now, sealed, at, () => now),
-    );
-    expect(() => entry.bytes).toThrow('no matching key was found');
-    expect(() => entry.metadata).toThrow('no matching key was found');
-    now = right;
-    expect(entry.metadata.name).toBe('s');
-    expect(entry.read()).toMatchObject({ metadata: { name: 's', resourceVersion: '7' } });
-    expect(JSON.parse(Buffer.from(entry.bytes).toString())).toMatchObject(object);
-  });
+  it.each([10, 100_000])(
+    'decrypts an already cached entry of %d bytes once it is added',
+    async (length) => {
+      const right = await keysOf(provider('aesgcm'));
+      let now = await keysOf(provider('aesgcm', 'other'));
+      const object = {
+        kind: 'Secret',
+        apiVersion: 'v1',
+        metadata: { name: 's' },
+        x: 'x'.repeat(length),
+      };
+      const sealed = sealValue(right, bytes(JSON.stringify(object)), at);
+      const entry = new StoredEntry(
+        reader,
+        at.toString(),
+        7,
+        openValue(now, sealed, at, () => now),
+      );
+      expect(() => entry.bytes).toThrow('no matching key was found');
+      expect(() => entry.metadata).toThrow('no matching key was found');
+      now = right;
+      expect(entry.metadata.name).toBe('s');
+      expect(entry.read()).toMatchObject({ metadata: { name: 's', resourceVersion: '7' } });
+      expect(JSON.parse(Buffer.from(entry.bytes).toString())).toMatchObject(object);
+    },
+  );
 });
 
 const form = { apiVersion: 'v1', kind: 'Secret', storedApiVersion: 'v1', storedKind: 'Secret' };

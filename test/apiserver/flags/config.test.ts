@@ -11,10 +11,10 @@ const mistake = (argv: readonly string[], env = {}): string => {
     if (error instanceof UsageError) return error.message;
     throw error;
   }
-  return 'no mistake';
+  return 'no error';
 };
 
-describe('the flags', () => {
+describe('server flags', () => {
   it('have usable defaults', () => {
     expect(parseFlags([])).toMatchObject({
       bindAddress: '127.0.0.1',
@@ -31,7 +31,7 @@ describe('the flags', () => {
     });
   });
 
-  it('take their value after a blank or an equals sign; a switch takes none', () => {
+  it('take a value after a space or an equals sign, and booleans need none', () => {
     const config = parseFlags(['--secure-port', '0', '--data-dir=/tmp/x', '--in-memory']);
     expect(config).toMatchObject({ port: 0, dataDir: '/tmp/x', inMemory: true });
     expect(config.kubeconfigPath).toBe('/tmp/x/kubeconfig');
@@ -107,15 +107,15 @@ describe('the flags', () => {
       'invalid value "1ms" for --auto-compaction-retention: must be between 1s and 87600h',
     ],
     [['extra'], 'unexpected argument: "extra"'],
-  ])('%j is refused in one clear line', (argv, message) => {
+  ])('reject %j with a one-line error', (argv, message) => {
     expect(mistake(argv)).toBe(message);
   });
 
-  it('a mistake in the environment is named like one on the command line', () => {
+  it('name the flag in the error for an invalid environment variable', () => {
     expect(mistake([], { FRONTDESK_SECURE_PORT: 'x' })).toContain('--secure-port');
   });
 
-  it('read ranges of ports and of addresses in all their forms', () => {
+  it('accept every notation for port and IP ranges', () => {
     expect(parseFlags(['--service-node-port-range=30000+10']).nodePortRange).toEqual([
       30000, 30010,
     ]);
@@ -125,7 +125,7 @@ describe('the flags', () => {
     expect(mistake(['--service-cluster-ip-range=10.1.0.0/16,10.2.0.0/16'])).toContain('IP family');
   });
 
-  it("say how much history the store keeps, by etcd's two policies", () => {
+  it("configure both of etcd's auto-compaction modes", () => {
     const policy = (...argv: string[]) => parseFlags(argv).store.autoCompaction;
     const minutes = 60_000;
     expect(policy()).toBeUndefined();
@@ -148,7 +148,7 @@ describe('the flags', () => {
     expect(parseFlags(['--allow-privileged=false']).allowPrivileged).toBe(false);
   });
 
-  it('take what envtest starts an API server with, but for its store and RBAC', () => {
+  it('accept the flags that envtest passes, apart from storage and RBAC', () => {
     const config = parseFlags([
       '--allow-privileged=true',
       '--bind-address=127.0.0.1',
@@ -169,7 +169,7 @@ describe('the flags', () => {
     });
   });
 
-  it('that switch parts of the API on know what there is to switch', () => {
+  it('enable optional APIs through --runtime-config and --feature-gates', () => {
     const version = '--runtime-config=storagemigration.k8s.io/v1beta1';
     const gate = '--feature-gates=StorageVersionMigrator';
     expect(parseFlags([]).storageMigration).toBe(false);
@@ -187,41 +187,38 @@ describe('the flags', () => {
   });
 
   it.each([
-    ['--feature-gates=WatchList=true,kube:HPAScaleToZero=false,KubeletPSI=true', 'no mistake'],
-    ['--feature-gates=GracefulNodeShutdown=false,ContextualLogging=true', 'no mistake'],
+    ['--feature-gates=WatchList=true,kube:HPAScaleToZero=false,KubeletPSI=true', 'no error'],
+    ['--feature-gates=GracefulNodeShutdown=false,ContextualLogging=true', 'no error'],
     ['--feature-gates=HPAScaleToZero=true', 'HPAScaleToZero is not implemented'],
     ['--feature-gates=WatchList=false', 'WatchList cannot be disabled'],
     ['--feature-gates=AllBeta=false', 'AllBeta is not implemented'],
     ['--feature-gates=AggregatedDiscoveryEndpoint=false', 'unrecognized feature gate'],
     ['--feature-gates=WatchList', 'missing bool value for WatchList'],
-    [
-      '--runtime-config=apps/v1,v1/pods=true,api/beta=false,resource.k8s.io/v1beta1=0',
-      'no mistake',
-    ],
+    ['--runtime-config=apps/v1,v1/pods=true,api/beta=false,resource.k8s.io/v1beta1=0', 'no error'],
     ['--runtime-config=api/all=true', 'api/all is not served'],
     ['--runtime-config=resource.k8s.io/v1beta1=true', 'resource.k8s.io/v1beta1 is not served'],
     ['--runtime-config=apps/v1/deployments=false', 'apps/v1/deployments cannot be disabled'],
-  ])('that switch say what is so, and no more: %s', (flag, expected) => {
+  ])('accept only supported feature gate and runtime config values: %s', (flag, expected) => {
     expect(mistake([flag])).toContain(expected);
   });
 
-  it('that switch know all stable versions', async () => {
+  it('recognize every stable API version in --runtime-config', async () => {
     const file = new URL('../../../../schemas/resources.json', import.meta.url);
-    // as: our own data file
+    // Safe because the file is part of this repository.
     const rows = JSON.parse(await readFile(file, 'utf8')) as { group?: string; version: string }[];
     const versions = rows.map(({ group, version }) => (group ? `${group}/${version}` : version));
     const stable = versions.filter((version) => /v\d+$/.test(version));
     expect([...stableVersions].sort()).toEqual([...new Set(stable)].sort());
   });
 
-  it('are all in --help, each in a group of its own kind', () => {
+  it('all appear in --help, in a named group and within 100 columns', () => {
     const help = describeGroups(flags, 100);
     for (const name of Object.keys(flags)) expect(help).toContain(`--${name}`);
     expect(Math.max(...help.split('\n').map((line) => line.length))).toBeLessThanOrEqual(100);
     expect(groupsOf(flags).map(({ title }) => title)).not.toContain('Other');
   });
 
-  it('that are mistyped are answered with the nearest one', () => {
+  it('suggest the closest name for a misspelled flag', () => {
     expect(() => parseFlags(['--secure-prot=1'])).toThrow(
       'unknown flag: --secure-prot; did you mean --secure-port?',
     );

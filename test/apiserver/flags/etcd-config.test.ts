@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { parseFlags, UsageError } from '../../../apiserver/flags/config.js';
 
-it('has a store of its own unless told of an etcd', () => {
+it('uses the embedded store unless --etcd-servers is set', () => {
   expect(parseFlags([])).toMatchObject({
     etcd: undefined,
     keyRoot: '/registry',
@@ -9,7 +9,7 @@ it('has a store of its own unless told of an etcd', () => {
   });
 });
 
-it('takes what envtest and kubeadm give a kube-apiserver', () => {
+it('accepts the etcd flags that envtest and kubeadm pass to kube-apiserver', () => {
   const config = parseFlags([
     '--etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379',
     '--etcd-cafile=/pki/ca.crt',
@@ -43,13 +43,13 @@ it.each([
   ['--etcd-servers=', 'expected URLs'],
   ['--etcd-prefix=/', 'must not be empty'],
   ['--etcd-certfile=x', 'must be specified together'],
-])('refuses %s', (flag, message) => {
+])('rejects %s', (flag, message) => {
   const parse = () => parseFlags([flag]);
   expect(parse).toThrow(UsageError);
   expect(parse).toThrow(message);
 });
 
-it('refuses an etcd beside a store that would listen', () => {
+it('rejects --etcd-servers together with --listen-client-urls', () => {
   const flags = ['--etcd-servers=http://127.0.0.1:1', '--listen-client-urls=http://127.0.0.1:0'];
   expect(() => parseFlags(flags)).toThrow('--etcd-servers cannot be used with');
 });

@@ -13,11 +13,11 @@ interface Row {
   readonly name: string;
   readonly document: Json;
   readonly patch: Json;
-  /** Undefined: the patch does not apply. */
+  /** Undefined if the patch must fail. */
   readonly result?: Json;
 }
 
-// RFC 6902 appendix A, where the real server agrees, and the cases in which it does not.
+// The cases of RFC 6902 appendix A that kube-apiserver follows, and those where it differs.
 const rows: readonly Row[] = [
   {
     name: 'A.1 adds an object member',
@@ -82,13 +82,13 @@ const rows: readonly Row[] = [
     result: { foo: 'bar', child: { grandchild: {} } },
   },
   {
-    name: 'A.11 ignores members it does not know',
+    name: 'A.11 ignores unrecognized elements',
     document: { foo: 'bar' },
     patch: [{ op: 'add', path: '/baz', value: 'qux', xyz: 123 }],
     result: { foo: 'bar', baz: 'qux' },
   },
   {
-    name: 'A.12 refuses to add below what is not there',
+    name: 'A.12 rejects adding to a nonexistent target',
     document: { foo: 'bar' },
     patch: [{ op: 'add', path: '/baz/bat', value: 'qux' }],
   },
@@ -99,7 +99,7 @@ const rows: readonly Row[] = [
     result: { '/': 9, '~1': 10 },
   },
   {
-    name: 'A.15 tells a string from a number',
+    name: 'A.15 distinguishes strings from numbers',
     document: { '/': 9, '~1': 10 },
     patch: [{ op: 'test', path: '/~01', value: '10' }],
   },
@@ -110,13 +110,13 @@ const rows: readonly Row[] = [
     result: { foo: ['bar', ['abc', 'def']] },
   },
   {
-    name: 'replaces a missing member, as the real server',
+    name: 'replaces a missing field, as kube-apiserver does',
     document: {},
     patch: [{ op: 'replace', path: '/a', value: 1 }],
     result: { a: 1 },
   },
   {
-    name: 'takes a missing member for null in a test',
+    name: 'treats a missing field as null in a test operation',
     document: {},
     patch: [{ op: 'test', path: '/a', value: null }],
     result: {},
@@ -128,23 +128,23 @@ const rows: readonly Row[] = [
     result: [1, 2],
   },
   {
-    name: 'refuses an index past the end',
+    name: 'rejects an index past the end',
     document: [1],
     patch: [{ op: 'add', path: '/2', value: 0 }],
   },
   {
-    name: 'refuses to remove what is not there',
+    name: 'rejects removing a missing field',
     document: {},
     patch: [{ op: 'remove', path: '/a' }],
   },
   {
-    name: 'refuses to add the whole document',
+    name: 'rejects adding the whole document',
     document: {},
     patch: [{ op: 'add', path: '', value: {} }],
   },
-  { name: 'refuses an unknown operation', document: {}, patch: [{ op: 'spam', path: '/a' }] },
+  { name: 'rejects an unknown operation', document: {}, patch: [{ op: 'spam', path: '/a' }] },
   {
-    name: 'does not see inherited members',
+    name: 'ignores inherited properties',
     document: {},
     patch: [{ op: 'remove', path: '/constructor' }],
   },
@@ -184,7 +184,7 @@ describe('a JSON patch', () => {
       { op: 'move', from: '/c', path: '/a/b' },
       'move operation does not apply: doc is missing destination path: /a/b',
     ],
-  ])('says which path leads nowhere: %j', (operation, message) => {
+  ])('names the missing path in the error for %j', (operation, message) => {
     const cause = expect.objectContaining({ message: `${message}: missing value` });
     expect(() => applyJsonPatch({ c: 1 }, [operation])).toThrow(expect.objectContaining({ cause }));
   });
@@ -197,7 +197,7 @@ describe('a JSON patch', () => {
     });
   });
 
-  it('writes __proto__ as an ordinary member', () => {
+  it('treats __proto__ as an ordinary property', () => {
     const patched = applyJsonPatch({}, [{ op: 'add', path: '/__proto__', value: { a: 1 } }]);
     expect(JSON.stringify(patched)).toBe('{"__proto__":{"a":1}}');
     expect(Object.getPrototypeOf(patched)).toBe(Object.prototype);
@@ -246,7 +246,7 @@ describe('a JSON patch', () => {
     expect(applyJsonPatch({ here: large }, moves)).toEqual({ here: large });
   });
 
-  it('takes a step for each walk over what is copied, as it may be as large as an object', () => {
+  it('yields after each traversal of a copied value, which can be large', () => {
     const copies = Array.from({ length: 40 }, (_, to) => ({
       op: 'copy',
       from: '/a',
@@ -258,8 +258,8 @@ describe('a JSON patch', () => {
     expect(count).toBeGreaterThanOrEqual(3 * copies.length);
   });
 
-  it('follows a pointer as far as it leads, however long it is', () => {
-    // Taken apart whole each time, it takes minutes.
+  it('stops parsing a long pointer at the first missing segment', () => {
+    // Splitting the whole pointer on every call would take minutes.
     const pointer = '/a'.repeat(1_000_000);
     for (let times = 0; times < 1_000; times++)
       expect(findPlace({ b: 1 }, pointer)).toBeUndefined();

@@ -1,4 +1,4 @@
-// Types for the tests of this folder: the built-in ones, and those of custom resources made from a schema.
+// Compiled built-in and custom resource types for the patch tests.
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
 import { typeOf } from '../../../apiserver/schema/compile-type.js';
@@ -17,7 +17,7 @@ export const serviceType = typeNamed('io.k8s.api.core.v1.Service');
 export const configMapType = typeNamed('io.k8s.api.core.v1.ConfigMap');
 export const deploymentType = typeNamed('io.k8s.api.apps.v1.Deployment');
 
-/** What a function throws, as the client sees it. */
+/** Returns the Status fields of the error that the function throws. */
 export function statusOf(run: () => unknown): { code: number; message: string; reason: string } {
   try {
     run();

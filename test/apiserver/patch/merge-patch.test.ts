@@ -37,12 +37,12 @@ const json = fc.jsonValue().map((value) => JSON.parse(JSON.stringify(value)) as 
 
 describe('a merge patch', () => {
   for (const [target, patch, result] of rows) {
-    it(`makes ${JSON.stringify(result)} of ${JSON.stringify(target)} with ${JSON.stringify(patch)}`, () => {
+    it(`produces ${JSON.stringify(result)} from ${JSON.stringify(target)} with ${JSON.stringify(patch)}`, () => {
       expect(mergeValue(target, patch)).toEqual(result);
     });
   }
 
-  it('changes nothing more when applied twice, and neither argument', () => {
+  it('is idempotent and does not mutate its arguments', () => {
     fc.assert(
       fc.property(json, json, (target, patch) => {
         const before = structuredClone([target, patch]);
@@ -60,7 +60,7 @@ describe('a merge patch', () => {
     });
   });
 
-  it('treats names of inherited members as ordinary', () => {
+  it('treats inherited property names as ordinary keys', () => {
     expect(applyMergePatch({}, { toString: { a: 1 } })).toEqual({ toString: { a: 1 } });
   });
 });

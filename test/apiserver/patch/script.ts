@@ -1,5 +1,5 @@
-// Script: one object written by turns, the way structured-merge-diff's tests tell their stories: a list of writes
-// and who owns what after them.
+// Runs a sequence of writes against one object and reports field ownership, in the style of the
+// structured-merge-diff tests.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Steps } from '../../../apiserver/apimachinery/incremental.js';
@@ -30,7 +30,7 @@ export interface Options {
   readonly type?: Type;
 }
 
-/** One object, written by turns; the clock advances with each write. */
+/** Holds one object that several managers write. Each write advances the clock by a second. */
 export class Script {
   live: KubeObject | undefined;
   #seconds = 0;
@@ -87,7 +87,7 @@ export class Script {
     return this.update(manager, (empty) => Object.assign(empty, structuredClone(object)), options);
   }
 
-  /** `manager operation[/subresource]` -> its paths. */
+  /** Returns the owned paths, keyed by `manager operation[/subresource]`. */
   owners(): Record<string, string[]> {
     const entries = this.live?.metadata.managedFields ?? [];
     return Object.fromEntries(
@@ -103,7 +103,7 @@ export class Script {
   }
 }
 
-/** The steps one after the other, with nothing in between. */
+/** Runs an incremental computation to completion without yielding. */
 export function atOnce<T>(steps: Steps<T>): T {
   for (;;) {
     const step = steps.next();

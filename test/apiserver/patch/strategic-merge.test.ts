@@ -43,13 +43,13 @@ describe('a strategic merge patch', () => {
     expect(patched(podType, target, patch)).toEqual(pod({ containers: [{ name: 'b' }] }));
   });
 
-  it('replaces a merging list when told to', () => {
+  it('replaces a merging list on $patch: replace', () => {
     const target = pod({ containers: [{ name: 'a' }, { name: 'b' }] });
     const patch = pod({ containers: [{ name: 'c' }, { $patch: 'replace' }] });
     expect(patched(podType, target, patch)).toEqual(pod({ containers: [{ name: 'c' }] }));
   });
 
-  it('replaces a map when told to, and empties it on delete', () => {
+  it('replaces a map on $patch: replace, and empties it on $patch: delete', () => {
     const target = { metadata: { labels: { a: '1' }, annotations: { b: '2' } } };
     const patch = {
       metadata: { labels: { $patch: 'replace', c: '3' }, annotations: { $patch: 'delete' } },
@@ -138,7 +138,7 @@ describe('a strategic merge patch', () => {
     });
   });
 
-  it('removes members set to null, also inside what is new', () => {
+  it('removes fields set to null, including inside new values', () => {
     const target = { spec: { nodeName: 'n' } };
     const patch = { spec: { nodeName: null, securityContext: { runAsUser: null, runAsGroup: 1 } } };
     expect(patched(podType, target, patch)).toEqual({
@@ -162,7 +162,7 @@ describe('a strategic merge patch', () => {
     });
   });
 
-  it('refuses a string where a map belongs', () => {
+  it('rejects a string in place of a map', () => {
     const target = { metadata: { labels: { a: '1' } } };
     expect(statusOf(() => patched(podType, target, { metadata: { labels: 'invalid' } }))).toEqual({
       code: 422,
@@ -172,7 +172,7 @@ describe('a strategic merge patch', () => {
     });
   });
 
-  it('accepts quantities, times and int-or-string as numbers or text', () => {
+  it('accepts quantities and int-or-string values as numbers or strings', () => {
     const patch = pod({ containers: [{ name: 'a', resources: { limits: { cpu: 1 } } }] });
     expect(patched(podType, {}, patch)).toEqual(patch);
     const probe = { spec: { ports: [{ port: 80, targetPort: 'http' }] } };
@@ -244,17 +244,17 @@ describe('a strategic merge patch', () => {
       pod({ containers: ['x', null] }),
     ],
     [500, 'list element types are not identical: [[a] [5]]', { metadata: { finalizers: [5] } }],
-  ])('answers %i: %s', (code, message, patch) => {
+  ])('returns %i: %s', (code, message, patch) => {
     const status = statusOf(() => patched(podType, targetOfAll, patch));
     expect([status.code, status.message]).toEqual([code, message]);
   });
 
-  it('looks at orders before it merges anything', () => {
+  it('validates $setElementOrder before merging', () => {
     const patch = { metadata: { $patch: 'spam' }, spec: {}, '$setElementOrder/spec': [] };
     expect(statusOf(() => patched(podType, targetOfAll, patch)).message).toContain(noList);
   });
 
-  it('keeps what a replaced map or list has as it stands', () => {
+  it('keeps nulls inside a replaced map or list', () => {
     const target = { metadata: { labels: { a: '1' } }, spec: { tolerations: [{ key: 'a' }] } };
     const patch = {
       metadata: { labels: { $patch: 'replace', b: null } },
@@ -266,14 +266,14 @@ describe('a strategic merge patch', () => {
     });
   });
 
-  it('leaves out directives of what is new', () => {
+  it('strips directives from new values', () => {
     const container = { name: 'b', securityContext: { $patch: 'delete' }, args: [{ $patch: 'x' }] };
     expect(patched(podType, pod({}), pod({ containers: [container] }))).toEqual(
       pod({ containers: [{ name: 'b', args: [] }] }),
     );
   });
 
-  it('deletes texts from a new list, too', () => {
+  it('applies $deleteFromPrimitiveList to a new list', () => {
     const metadata = { finalizers: ['a', 'b'], '$deleteFromPrimitiveList/finalizers': ['b'] };
     expect(patched(podType, { metadata: {} }, { metadata })).toEqual({
       metadata: { finalizers: ['a'] },
@@ -304,13 +304,14 @@ describe('a strategic merge patch', () => {
     expect(change([{ port: 53, $patch: 'delete' }])).toEqual({ spec: { ports: [{ port: 80 }] } });
   });
 
-  it('tells keys apart by their type', () => {
+  it('distinguishes merge keys by type', () => {
     const target = { spec: { ports: [{ port: 80 }] } };
     const patch = { spec: { ports: [{ port: '80', $patch: 'delete' }] } };
     expect(patched(serviceType, target, patch)).toEqual(target);
   });
 
-  // Asked of kube-apiserver: names of the list, of the patch's items, of those it deletes, its $setElementOrder, the result.
+  // Results recorded from kube-apiserver. The columns are the original list, the patch items, the
+  // deleted items, $setElementOrder and the result.
   it.each([
     ['ab', 'c', '', undefined, 'cab'],
     ['abc', 'ec', 'b', undefined, 'eac'],
@@ -345,18 +346,18 @@ describe('a strategic merge patch', () => {
     );
   });
 
-  it('pauses again and again on its way through long lists', () => {
+  it('yields repeatedly while processing long lists', () => {
     const finalizers = Array.from({ length: 50_000 }, (_, index) => `${index}`);
     const target = { metadata: { finalizers: finalizers.slice(25_000) } };
     const patch = { metadata: { finalizers, '$setElementOrder/finalizers': finalizers } };
     const steps = applyStrategicMergePatch(target, patch, podType);
     let pausesCount = 0;
     while (steps.next().done !== true) pausesCount++;
-    // Read, ordered, merged, arranged and put together: each walk rests after every 1000 items.
+    // Each of the five passes over the list yields after every 1,000 items.
     expect(pausesCount).toBeGreaterThan(250);
   });
 
-  it('may change an item more than once, but not a large one any number of times', () => {
+  it('allows repeated changes to an item, but limits them for a large item', () => {
     const changes = Array.from({ length: 100 }, (_, index) => ({ name: 'a', image: `${index}` }));
     const change = pod({ containers: changes });
     expect(patched(podType, pod({ containers: [{ name: 'a' }] }), change)).toEqual(

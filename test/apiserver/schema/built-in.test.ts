@@ -1,4 +1,4 @@
-// What ajv finds in objects of built-in types, and how it is told: order, paths, limits.
+// Tests the order, paths and limits of the errors that ajv reports for built-in types.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { decodeBody } from '../../../apiserver/schema/decode.js';
@@ -13,7 +13,7 @@ function problems(object: JsonObject, schemaName: string): string[] {
 }
 
 describe('the schemas of built-in types', () => {
-  it('tell violations in the order of the type, items by index', () => {
+  it('report violations in field order, and list items by index', () => {
     const containers = [
       { image: 'a' },
       { name: 'b', env: [{}] },
@@ -30,7 +30,7 @@ describe('the schemas of built-in types', () => {
     ]);
   });
 
-  it('hold values to their types, should a part of the server itself put in others', () => {
+  it('check types, in case server code sets a value of the wrong type', () => {
     expect(problems({ spec: { containers: 'x', hostNetwork: 1 } }, 'core.v1.Pod')).toEqual([
       'spec.containers: Invalid value: "x": must be of type array',
       'spec.hostNetwork: Invalid value: 1: must be of type boolean',
@@ -42,7 +42,7 @@ describe('the schemas of built-in types', () => {
     ]);
   });
 
-  it('take null for nothing and a bigint for an integer', () => {
+  it('treat null as absent and a bigint as an integer', () => {
     const spec = { containers: [{ name: 'a', image: null }], activeDeadlineSeconds: 2n ** 60n };
     expect(problems({ spec, metadata: null }, 'core.v1.Pod')).toEqual([]);
     expect(problems({ spec: { containers: null } }, 'core.v1.Pod')).toEqual([
@@ -53,7 +53,7 @@ describe('the schemas of built-in types', () => {
     ]);
   });
 
-  it('reach into maps, whose keys stand in brackets', () => {
+  it('validate map values and put their keys in brackets', () => {
     const properties = { 'a/b~c': { 'x-kubernetes-validations': [{ rule: 7 }] } };
     const schema = { openAPIV3Schema: { type: 'object', properties } };
     const versions = [{ name: 'v1', served: true, storage: true, schema }];
@@ -63,7 +63,7 @@ describe('the schemas of built-in types', () => {
     ]);
   });
 
-  it('keep the limits that markers set', () => {
+  it('enforce the limits of validation markers', () => {
     const name = 'resource.v1alpha3.ResourcePoolStatusRequest';
     const spec = (limit: number): JsonObject => ({ spec: { driver: 'd', limit } });
     expect(problems(spec(0), name)).toEqual([
@@ -85,8 +85,8 @@ describe('the schemas of built-in types', () => {
   });
 });
 
-describe('what is derived from a type', () => {
-  it('stays while other types come and go', () => {
+describe('data derived from a type', () => {
+  it('stays cached while other types are added and removed', () => {
     let computed = 0;
     const compute = (): object => ({ computed: ++computed });
     types.derived(compute, 'io.k8s.api.core.v1.Pod');
@@ -107,7 +107,7 @@ describe('identityOf', () => {
   });
 });
 
-describe('repeated keys without end', () => {
+describe('many duplicate keys', () => {
   it.each([
     [
       'application/json',
@@ -118,13 +118,13 @@ describe('repeated keys without end', () => {
       `{${Array.from({ length: 500 }, (_, key) => `"k${key}":1,"k${key}":2`).join(',')}}`,
     ],
     ['application/yaml', 'a: 1\n'.repeat(20_000)],
-  ])('are told a hundred times at most (%s)', (mediaType, text) => {
+  ])('are reported at most 100 times (%s)', (mediaType, text) => {
     const { duplicates } = decodeBody(Buffer.from(text), mediaType);
     expect(duplicates.length).toBeGreaterThan(0);
     expect(duplicates.length).toBeLessThanOrEqual(100);
   });
 
-  it('are told once inside a member whose name is as long as the body', () => {
+  it('are reported once under a 1 MB field name', () => {
     const repeated = Array.from({ length: 500 }, (_, key) => `"k${key}":1,"k${key}":2`).join();
     const text = `{"${'x'.repeat(1_000_000)}":{${repeated}}}`;
     expect(decodeBody(Buffer.from(text), 'application/json').duplicates).toHaveLength(1);

@@ -1,4 +1,4 @@
-// Custom resources: pruned and checked by the schema their definition brings.
+// Tests pruning, defaulting and validation of custom resources against their CRD schema.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
@@ -52,7 +52,7 @@ const problems = (spec: JsonObject): string[] =>
     .map(({ field, message }) => `${field}: ${message}`);
 
 describe('a custom resource', () => {
-  it('with a name as long as its body is told once of what is unknown below', () => {
+  it('gets a single unknown-field warning under a 1 MB field name', () => {
     const unknown = Object.fromEntries(Array.from({ length: 500 }, (_, i) => [`u${i}`, 1]));
     const levels = { ['x'.repeat(1_000_000)]: unknown };
     expect(read(make({ size: 1, levels }), widget, 'Warn').warnings).toHaveLength(1);
@@ -89,18 +89,18 @@ describe('a custom resource', () => {
       'spec.template.metadata: Invalid value: {"labels":{"a":5}}: json: cannot unmarshal number into Go struct field ObjectMeta.labels of type string',
     ],
     [{ kind: 5 }, 'spec.template.kind: Invalid value: 5: must be a string'],
-  ])('is not read with an embedded resource like %j', (template, why) => {
+  ])('is rejected if it embeds a resource like %j', (template, why) => {
     expect(refusal(make({ template: { apiVersion: 'v1', kind: 'X', ...template } }), widget)).toBe(
       `Widget in version "v1" cannot be handled as a Widget: ${why}`,
     );
   });
 
-  it('keeps a null only where it may be one, and defaults the others', () => {
+  it('keeps null only in nullable fields, and defaults or drops it elsewhere', () => {
     const { object } = read(make({ size: null, note: null, color: null, free: null }), widget);
     expect(object['spec']).toEqual({ size: 3, isOpen: false, note: null });
   });
 
-  it('has metadata as every kind has it', () => {
+  it('has its metadata normalized like a built-in kind', () => {
     const metadata = {
       labels: { a: null },
       annotations: {},
@@ -111,7 +111,7 @@ describe('a custom resource', () => {
     expect(object.metadata).toEqual({ labels: { a: '' } });
   });
 
-  it('has no members that are null in its maps', () => {
+  it('has null map values dropped', () => {
     const { object } = read(make({ levels: { one: { n: 1 }, two: null } }), widget);
     expect(object['spec']).toMatchObject({ levels: { one: { n: 1 } } });
     expect(object['spec']).not.toHaveProperty('levels.two');
@@ -133,7 +133,7 @@ describe('a custom resource', () => {
     );
   });
 
-  it('is told all its violations', () => {
+  it('has all its violations reported', () => {
     expect(
       problems({
         size: 0,
@@ -156,7 +156,7 @@ describe('a custom resource', () => {
       'spec.when: Invalid value: "now": spec.when in body must be of type date-time: "now"',
     ]);
     expect(problems({})).toEqual(['spec.size: Required value']);
-    // The second is no repetition of the first.
+    // The second item must not be reported as a duplicate of the first.
     expect(problems({ size: 1, items: ['a', { name: 'a"' }] })).toHaveLength(1);
   });
 
@@ -164,7 +164,7 @@ describe('a custom resource', () => {
     expect(problems({ size: 9007199254740993n, note: null, port: 'http' })).toEqual([]);
   });
 
-  it('is unknown once its definition is gone, and new after it changed', () => {
+  it('uses the updated schema after its CRD changes, and none after it is deleted', () => {
     const name = 'com.example.v1.Changing';
     types.put(name, { type: 'object', properties: { a: { type: 'string' } } });
     expect(validator.validate({ a: 1 }, name)).toHaveLength(1);

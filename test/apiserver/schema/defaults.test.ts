@@ -1,4 +1,4 @@
-// Defaults of a definition's schema: what they may make of an object.
+// Tests the size limits and cost of CRD schema defaults.
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { Json, JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -10,7 +10,7 @@ import { read, types } from './reading.js';
 
 const gvk = { group: 'example.com', version: 'v1', kind: 'Row' };
 
-/** Of a kind whose `rows` have `count` members, each like `member`. */
+/** Registers a type whose `rows` items have `count` properties with schemas from `member`. */
 function kindOf(name: string, count: number, member: (n: number) => SchemaNode): string {
   const properties = Object.fromEntries(
     Array.from({ length: count }, (_, n) => [`m${n}`, member(n)]),
@@ -28,14 +28,14 @@ const withRows = (count: number): JsonObject => ({
 });
 
 describe('defaults', () => {
-  it('of each item of a long list are refused once they are more than an object can hold', () => {
+  it('are rejected if applying them to a long list exceeds the object size limit', () => {
     const schemaName = kindOf('many', 300, () => ({ type: 'string', default: 'a' }));
     const refused = (): unknown => read(withRows(200_000), { gvk, schemaName });
     expect(refused).toThrow(ApiError);
     expect(refused).toThrow('Request entity too large: defaults of more than 1572864 bytes');
   });
 
-  it('that a stored object cannot hold are left out when it is read', () => {
+  it('are applied only up to the size limit when a stored object is read', () => {
     const schemaName = kindOf('stored', 300, () => ({ type: 'string', default: 'a' }));
     const object = withRows(10_000);
     expect(repairStored(object, schemaName, types)).toBe(true);
@@ -43,7 +43,7 @@ describe('defaults', () => {
     expect(object['rows']).toContainEqual(expect.objectContaining({ m299: 'a' }));
   });
 
-  it('that are large are printed as if they stood in the object', () => {
+  it('that are large serialize as if they were stored in the object', () => {
     const large: SchemaNode = { type: 'string', default: 'é"'.repeat(3_000) };
     const below: SchemaNode = {
       type: 'object',
@@ -60,25 +60,27 @@ describe('defaults', () => {
       repair: (object, gaps) => repairStored(object, schema, types, gaps),
     });
     const object = { ...withRows(2), after: { big: 2n ** 60n }, rows: [{ m2: 'a' }, { m0: 'b' }] };
-    const value = codec.encode(object as unknown as KubeObject); // as: withRows makes one
+    // Safe because withRows returns a KubeObject.
+    const value = codec.encode(object as unknown as KubeObject);
     const served = Buffer.from(codec.finish(value, 7)).toString();
     expect(served).toBe(Buffer.from(codec.print(codec.decode(value, 7), 7)).toString());
     expect(served).toContain('"m0":"é');
     const shared = codec.decode(value, 7, 'shared');
     expect(shared).toEqual(codec.decode(value, 7));
-    const [row] = shared['rows'] as JsonObject[]; // as: made above
+    const [row] = shared['rows'] as JsonObject[]; // Safe because rows is set above.
     expect(Object.isFrozen(row?.['m3'])).toBe(true);
   });
 
-  it('below members that no item has cost nothing', () => {
+  it('cost nothing under properties that no item has', () => {
     const inner: SchemaNode = {
       type: 'object',
       properties: { x: { type: 'integer', default: 1 } },
     };
     const schemaName = kindOf('sparse', 20_000, () => inner);
     const body = withRows(200_000);
-    const rows = [{ m7: {} }, ...(body['rows'] as Json[])]; // as: made above
+    const rows = [{ m7: {} }, ...(body['rows'] as Json[])]; // Safe because withRows sets rows.
     const { object } = read({ ...body, rows }, { gvk, schemaName });
-    expect((object['rows'] as Json[])[0]).toEqual({ m7: { x: 1 } }); // as: it was a list
+    // Safe because rows was sent as a list.
+    expect((object['rows'] as Json[])[0]).toEqual({ m7: { x: 1 } });
   });
 });

@@ -1,9 +1,13 @@
-// Whatever a client sends: an object or an ApiError with a 4xx, never anything else.
+// Fuzzes request decoding: every input must produce an object or a 4xx ApiError.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { cloneJson, setKey, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
 import { validateObjectMeta } from '../../../apiserver/apimachinery/validation/object-meta.js';
 import { deployment, read, validator } from './reading.js';
 
@@ -55,7 +59,7 @@ const oddities: Json[] = [
 ];
 const keys = ['__proto__', 'constructor', 'toString', 'spec', 'name', '', 'metadata', 'x'];
 
-/** Replaces, removes or adds one thing somewhere in the value. */
+/** Replaces, removes or adds a value at a random position. */
 function mutate(value: Json, random: () => number): Json {
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)]!;
   if (random() < 0.15) return cloneJson(pick(oddities));
@@ -94,7 +98,7 @@ function readAll(body: string | Uint8Array, mediaType = 'application/json'): voi
   }
 }
 
-/** A small generator of its own, so that one number replays a whole mutation. */
+/** Returns a seeded PRNG, so that one seed reproduces a whole mutation. */
 function generator(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

@@ -1,4 +1,4 @@
-// What Go programs set to zero on purpose. The bodies are bytes that k8s.io/api 0.37 writes.
+// Tests zero values that Go clients set explicitly. The bodies were written by k8s.io/api 0.37.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { ProtobufDecoder } from '../../../apiserver/schema/protobuf/decode.js';
@@ -9,8 +9,8 @@ const decoded = (...lines: readonly string[]): unknown =>
 
 type Rows = Readonly<Record<string, readonly [number, string, string?]>>;
 
-describe('a Go program that sets', () => {
-  it('maxUnavailable to 0 means 0, not the default', () => {
+describe('explicit zero values in protobuf', () => {
+  it('keep maxUnavailable: 0 instead of the default', () => {
     const budget = decoded(
       'azhzAAogCglwb2xpY3kvdjESE1BvZERpc3J1cHRpb25CdWRnZXQSKQoRCgFwEgAaACIAKgAyADgAQgASCBoGCAAQABoA',
       'GgoIABgAIAAoADAAGgAiAA==',
@@ -18,7 +18,7 @@ describe('a Go program that sets', () => {
     expect(budget).toHaveProperty('spec', { maxUnavailable: 0 });
   });
 
-  it('a surge to the number 0 or the empty text, or a time to the first second of 1970, sends it', () => {
+  it('keep an IntOrString of 0 or "", and a timestamp at the Unix epoch', () => {
     const deployment = decoded(
       'azhzAAoVCgdhcHBzL3YxEgpEZXBsb3ltZW50EnIKFAoAEgAaACIAKgAyADgAQgQIABAAEkwaMAoQCgASABoAIgAqADIA',
       'OABCABIcGgAyAEIASgBSAFgAYABoAIIBAIoBAJoBAMIBACIUCgASEAoGCAAQABoAEgYIARAAGgAoADgAGgwIABAAGAAg',
@@ -30,7 +30,7 @@ describe('a Go program that sets', () => {
     });
   });
 
-  it('defaults of a schema to false, 0 or "", and allows no additional properties', () => {
+  it('keep schema defaults of false, 0 and "", and additionalProperties: false', () => {
     const definition = decoded(
       'azhzAAozChdhcGlleHRlbnNpb25zLms4cy5pby92MRIYQ3VzdG9tUmVzb3VyY2VEZWZpbml0aW9uEqICChAKABIAGgAi',
       'ACoAMgA4AEIAEv8BCgAaCAoAEgAiACoAIgA67AEKAnYxEAAYACLfAQrcAQoAEgAiACoAMgA6AFAAYAB6AJABAOoBLAoB',
@@ -54,7 +54,7 @@ describe('a Go program that sets', () => {
 describe('the table of protobuf messages', () => {
   const table = JSON.parse(
     readFileSync(new URL('../../../../schemas/protobuf.json', import.meta.url), 'utf8'),
-  ) as Readonly<Record<string, Rows>>; // as: the file is ours
+  ) as Readonly<Record<string, Rows>>; // Safe because the file is part of this repository.
 
   it('describes every message that it names', () => {
     const named = Object.values(table).flatMap((rows) =>

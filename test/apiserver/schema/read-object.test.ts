@@ -1,4 +1,4 @@
-// Reading a request's body: what is refused, dropped, warned of and filled in.
+// Tests decoding of request bodies: rejection, pruning, warnings and defaulting.
 import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
@@ -8,7 +8,7 @@ const asPod = 'Pod in version "v1" cannot be handled as a Pod: ';
 const inSpec = (spec: Json): Json => ({ spec });
 const inContainer = (container: Json): Json => ({ spec: { containers: [container] } });
 
-describe('a body that is not of the type', () => {
+describe('a body with a type mismatch', () => {
   it.each<[Json, string]>([
     [
       { spec: 'x' },
@@ -78,17 +78,17 @@ describe('a body that is not of the type', () => {
       inContainer({ livenessProbe: { httpGet: { port: true } } }),
       'json: cannot unmarshal bool into Go value of type int32',
     ],
-  ])('is refused in the words of the Go decoder (%#)', (body, problem) => {
+  ])('is rejected with the message of the Go decoder (%#)', (body, problem) => {
     expect(refusal(body)).toBe(asPod + problem);
   });
 
-  it('reports a failing quantity before an earlier misfit, as Go ends decoding there', () => {
+  it('reports an invalid quantity before an earlier type mismatch, because Go stops there', () => {
     expect(
       refusal(inSpec({ hostNetwork: 1, containers: [{ resources: { limits: { cpu: 'x' } } }] })),
     ).toContain('quantities must match');
   });
 
-  it('names the whole path of a nested member', () => {
+  it('names the full path of a nested field', () => {
     expect(refusal({ spec: { replicas: 'x' } }, deployment)).toBe(
       'Deployment in version "v1" cannot be handled as a Deployment: json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32',
     );
@@ -129,7 +129,7 @@ describe('a body that cannot be read', () => {
       '{"kind":5}',
       `${head}couldn't get version/kind; json parse error: json: cannot unmarshal number into Go struct field .kind of type string`,
     ],
-  ])('is refused: %p', (body, message) => {
+  ])('is rejected: %p', (body, message) => {
     expect(refusal(body)).toBe(message);
   });
 
@@ -170,7 +170,7 @@ describe('apiVersion and kind', () => {
   });
 });
 
-describe('unknown and repeated members', () => {
+describe('unknown and duplicate fields', () => {
   const body =
     '{"metadata":{"unknownMeta":1},"spec":{"unknownField":1,"replicas":1,"replicas":2,"template":{"spec":{"containers":[{"name":"a"},{"nope":{"a":1}}]}}}}';
   const problems = [
@@ -205,7 +205,7 @@ describe('unknown and repeated members', () => {
     });
   });
 
-  it('are dropped silently when asked', () => {
+  it('are dropped silently with fieldValidation=Ignore', () => {
     expect(read(body, deployment, 'Ignore').warnings).toEqual([]);
   });
 
@@ -220,7 +220,7 @@ describe('unknown and repeated members', () => {
     ]);
   });
 
-  it('are not looked for inside unknown members or raw values', () => {
+  it('are not reported inside unknown fields or raw values', () => {
     const text =
       '{"metadata":{"labels":{"a":"1","a":"2"}},"nope":{"x":1,"x":2},"data":{"y":1,"y":2}}';
     const revision = {
@@ -233,14 +233,14 @@ describe('unknown and repeated members', () => {
     ]);
   });
 
-  it('are matched with upper and lower case apart, and prototypes are no members', () => {
+  it('are matched case-sensitively, ignoring inherited properties', () => {
     const { warnings } = read('{"Spec":{},"constructor":1,"__proto__":{}}', pod, 'Warn');
     expect(warnings).toHaveLength(3);
   });
 });
 
-describe('what the decoder keeps', () => {
-  it('drops nulls, and what is empty where Go omits it', () => {
+describe('normalization', () => {
+  it('drops nulls, and empty values that Go omits', () => {
     const { object } = read({
       metadata: { name: 'a', creationTimestamp: null, labels: {}, finalizers: [] },
       spec: { containers: [{ name: 'a', env: [], command: null }], volumes: null, hostname: '' },
@@ -285,7 +285,7 @@ describe('what the decoder keeps', () => {
     expect(object['spec']).toEqual({ activeDeadlineSeconds: 9007199254740993n, containers: null });
   });
 
-  it('applies the defaults of a custom schema inside what is there, once', () => {
+  it('applies CRD defaults only inside existing objects, idempotently', () => {
     const port: SchemaNode = {
       type: 'object',
       properties: { number: { type: 'integer' }, protocol: { type: 'string', default: 'TCP' } },
@@ -304,7 +304,7 @@ describe('what the decoder keeps', () => {
     expect(read(object, options).object).toEqual(object);
   });
 
-  it('leaves a type of every group version without metadata', () => {
+  it('adds no metadata to DeleteOptions and accepts it in any group version', () => {
     const options = {
       gvk: { group: '', version: 'v1', kind: 'DeleteOptions' },
       schemaName: 'io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions',

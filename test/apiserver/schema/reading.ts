@@ -1,4 +1,5 @@
-// What the schema tests share: the built-in types, and one call that reads a body as the server does.
+// Shared helpers for the schema tests: the built-in types, and a function that decodes a body as
+// the server does.
 import { decodeBody } from '../../../apiserver/schema/decode.js';
 import { loadBuiltInTypes } from '../../../apiserver/schema/type-registry.js';
 import {
@@ -50,7 +51,7 @@ export function read(
   return { object, warnings };
 }
 
-/** The 400's message, or 'no error'. */
+/** Returns the message of the 400 error, or 'no error'. */
 export function refusal(...input: Parameters<typeof read>): string {
   try {
     read(...input);

@@ -1,4 +1,4 @@
-// TypeRegistry: finding types by name and kind, and forgetting what was derived from a changed one.
+// Tests type lookup by name and kind, and invalidation of derived data when a type changes.
 import { describe, expect, it } from '@jest/globals';
 import { loadBuiltInTypes, TypeRegistry } from '../../../apiserver/schema/type-registry.js';
 
@@ -26,7 +26,7 @@ describe('TypeRegistry', () => {
     expect(types.resolve(properties!['spec']!).required).toEqual(['containers']);
   });
 
-  it('reads the built-in types only when one is asked for', () => {
+  it('loads the built-in types lazily', () => {
     let loads = 0;
     const lazy = new TypeRegistry(() => {
       loads++;

@@ -1,4 +1,4 @@
-// Constraints of built-in types: every violation at once, at its field path.
+// Tests that all constraint violations of a built-in type are reported with their field paths.
 import { describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { invalidObject, required } from '../../../apiserver/apimachinery/validation/field-error.js';
@@ -55,11 +55,11 @@ describe('Validator.validate', () => {
     ['core.v1.PersistentVolumeClaim', []],
     ['coordination.v1.Lease', []],
     ['policy.v1.PodDisruptionBudget', []],
-  ])('of an empty %s asks for what Go would miss in zero values', (name, expected) => {
+  ])('reports the required fields of an empty %s as Go does for zero values', (name, expected) => {
     expect(problems({}, name).sort()).toEqual(expected);
   });
 
-  it('takes an empty string or list for a missing one', () => {
+  it('treats an empty string or list as missing', () => {
     expect(problems({ rules: [{ verbs: [] }] }, 'rbac.v1.Role')).toEqual([
       'rules[0].verbs: Required value',
     ]);
@@ -68,7 +68,7 @@ describe('Validator.validate', () => {
     ]);
   });
 
-  it('does not judge status, empty enums or optional emptiness', () => {
+  it('does not validate status or empty optional enums', () => {
     const object = {
       spec: { containers: [{ name: 'a', imagePullPolicy: '' }] },
       status: { phase: 'Foo', conditions: [{}] },
@@ -76,7 +76,7 @@ describe('Validator.validate', () => {
     expect(problems(object, 'core.v1.Pod')).toEqual([]);
   });
 
-  it('compares only lists that the real server compares', () => {
+  it('checks for duplicates only in the lists that kube-apiserver checks', () => {
     const webhook = {
       name: 'a',
       sideEffects: 'None',
@@ -93,7 +93,7 @@ describe('Validator.validate', () => {
     expect(problems({ spec: { containers: [{ name: 'a', env }] } }, 'core.v1.Pod')).toEqual([]);
   });
 
-  it('tells what an item is before it tells that the item is repeated', () => {
+  it('reports an invalid item before reporting it as a duplicate', () => {
     const spec = { policyName: 'p', validationActions: ['x', 'x'] };
     const unsupported = 'Unsupported value: "x": supported values: "Audit", "Deny", "Warn"';
     expect(problems({ spec }, 'admissionregistration.v1.ValidatingAdmissionPolicyBinding')).toEqual(
@@ -105,7 +105,7 @@ describe('Validator.validate', () => {
     );
   });
 
-  it('survives types that hold themselves', () => {
+  it('handles recursive types', () => {
     const schema = { properties: { a: { properties: { b: { type: 'string' } } } } };
     const crd = {
       spec: {
@@ -120,7 +120,7 @@ describe('Validator.validate', () => {
     expect(validator.validate(crd, name)).toEqual([]);
   });
 
-  it('leaves the better words to a kind of its own', () => {
+  it('prefers the more detailed of two errors for the same field', () => {
     const { message } = invalidObject({ group: '', kind: 'Pod' }, 'a', [
       required('spec.x'),
       required('spec.y'),

@@ -58,7 +58,7 @@ describe('zero values', () => {
     expect(await owned('one', 1)).toHaveProperty('f:value');
   });
 
-  it('follow the version of an Event that is asked for', async () => {
+  it('depend on the requested API version of an Event', async () => {
     const created = await create('v1', 'Event', { involvedObject: { namespace: 'default' } });
     expect(created).toMatchObject({ eventTime: null, source: {}, reportingComponent: '' });
     const other = await cluster.client().get({ ...created, apiVersion: 'events.k8s.io/v1' });

@@ -1,4 +1,4 @@
-// The keys of service account tokens: kept, shared and named by flags.
+// Tests how ServiceAccount signing keys are persisted, shared and configured.
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -25,18 +25,19 @@ const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'd
 async function tokenOf(cluster: Cluster): Promise<string> {
   const asked = { kind: 'TokenRequest' };
   const answer = await cluster.client().subresource(account, 'token').create(asked);
-  return (answer as unknown as { status: { token: string } }).status.token; // as: a TokenRequest
+  // Safe because the response is a TokenRequest.
+  return (answer as unknown as { status: { token: string } }).status.token;
 }
 
-/** What a TokenReview says of it. */
+/** Returns the TokenReview status for the token. */
 async function reviewed(cluster: Cluster, token: string): Promise<unknown> {
   const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
   const answer: object = await cluster.client().create(review);
-  return (answer as { status: unknown }).status; // as: a TokenReview
+  return (answer as { status: unknown }).status; // Safe because the response is a TokenReview.
 }
 
-describe('the key of a server', () => {
-  it('is there again after a restart', async () => {
+describe('the ServiceAccount signing key', () => {
+  it('survives a restart', async () => {
     const options = { dataDir: join(folder, 'data') };
     const first = await start(options);
     const token = await tokenOf(first);
@@ -44,7 +45,7 @@ describe('the key of a server', () => {
     expect(await reviewed(await start(options), token)).toMatchObject({ authenticated: true });
   });
 
-  it('holds after it was changed, until the server starts with yet another', async () => {
+  it('stays valid after rotation, until the server starts with a different key', async () => {
     const clock = new PatientClock(5_000);
     const options = { dataDir: join(folder, 'robbed'), clock };
     const path = join(options.dataDir, 'pki', 'service-account.key');
@@ -70,7 +71,7 @@ describe('the key of a server', () => {
     expect(await reviewedAfterStart()).toMatchObject([bad, bad]);
   });
 
-  it('is known to the servers that share its store', async () => {
+  it('is trusted by other servers that share the store', async () => {
     const desk = await new Desk().open();
     const { metadata } = await desk.create({ resource: 'serviceaccounts', body: account });
     const enter = async (): Promise<AccountTokens> => {
@@ -97,13 +98,13 @@ describe('the key of a server', () => {
       ...{ id: 'a', audiences: ['api'], issuedAt: now, notBefore: now, expiresAt: now + 600 },
       ...{ namespace: 'default', account: { name: 'default', uid: metadata.uid ?? '' } },
     });
-    // It hears of those that come later.
+    // Wait until the first server has loaded the key of the second.
     while (one.keys.all.length < 2) await new Promise((resolve) => setImmediate(resolve));
     expect(await one.authenticate(token)).toMatchObject({ type: 'user' });
     await desk.close();
   });
 
-  it('is changed as soon as the others can be told', async () => {
+  it('is rotated only once the new key can be published to the store', async () => {
     const path = join(folder, 'changing');
     await writeFile(path, newKey());
     const interruption = new Interruption();
@@ -137,7 +138,7 @@ describe('the key of a server', () => {
     await desk.close();
   });
 
-  it('may be that of a file, and those of others may be named', async () => {
+  it('can come from a file, and additional verification keys can be configured', async () => {
     const pairs = {
       rsa: generateKeyPairSync('rsa', { modulusLength: 2048 }),
       elliptic: generateKeyPairSync('ec', { namedCurve: 'P-384' }),
@@ -161,7 +162,7 @@ describe('the key of a server', () => {
     const serviceAccountKeyFile = ['rsa.pub', 'elliptic.pub'].map((name) => join(folder, name));
     const [knowing, strange] = [await start({ serviceAccountKeyFile }), await start()];
     for (const token of tokens) {
-      // The signature is good; the account is one of another cluster.
+      // The signature is valid, but the ServiceAccount belongs to another cluster.
       const error = expect.stringContaining('does not match claim');
       expect(await reviewed(knowing, token)).toMatchObject({ error });
       const unknown = '[invalid bearer token, invalid signature, no keys found]';

@@ -1,4 +1,4 @@
-// etcd's API beside the Kubernetes one.
+// Tests the etcd API that is served alongside the Kubernetes API.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
@@ -8,7 +8,7 @@ import { etcdctl } from '../../support/etcd-process.js';
 import { freePorts } from '../../support/free-ports.js';
 import { TestServer } from '../../support/running-server.js';
 
-/** As etcdctl takes them, cut out of a kubeconfig. */
+/** Extracts the TLS files for etcdctl from a kubeconfig. */
 async function filesOf(
   server: TestServer,
   kubeconfig: string,
@@ -27,7 +27,7 @@ async function filesOf(
 }
 
 describeWithEtcd('--listen-client-urls of serve', () => {
-  it('with --auto-tls lets in administrators of the server', async () => {
+  it('with --auto-tls accepts only cluster administrators', async () => {
     const [port = 0, pagesPort = 0] = await freePorts(2);
     const server = await TestServer.start([
       `--listen-client-urls=https://127.0.0.1:${port}`,
@@ -42,7 +42,7 @@ describeWithEtcd('--listen-client-urls of serve', () => {
     const impatient = ['--command-timeout=1s', '--dial-timeout=1s'];
     const stranger = ['--cacert', files.ca, ...impatient];
     expect((await etcdctl([...stranger, ...keys], [url])).code).toBe(1);
-    // Whoever has few rights by roles shall not have all of them by another door.
+    // A user with limited RBAC permissions must not gain full access through the etcd API.
     const user = await filesOf(server, await server.server.kubeconfigs.of('anna', ['dev']));
     expect((await etcdctl([...impatient, ...keys], [url], user)).code).toBe(1);
     const health = await fetch(`http://127.0.0.1:${pagesPort}/health`);
@@ -50,7 +50,7 @@ describeWithEtcd('--listen-client-urls of serve', () => {
     await server.stop();
   });
 
-  it('with --auto-tls lets in those of an authority that comes, until it is withdrawn', async () => {
+  it('with --auto-tls trusts an added CA until it is removed', async () => {
     const [port = 0] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const other = await TestServer.start();

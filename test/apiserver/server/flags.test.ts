@@ -1,4 +1,4 @@
-// Flags whose effect shows only in a whole server.
+// Tests flags whose effect is visible only on a running server.
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 3_600_000 }; // eslint-disable-line no-restricted-syntax -- TLS looks at the real clock
 
-/** Whom the server's certificate names, seen by a client that trusts `ca` only. */
+/** Returns the common name of the serving certificate, verified against `ca` only. */
 async function shownBy(server: TestServer, ca: string | Buffer): Promise<string> {
   const socket = connect({ host: '127.0.0.1', port: server.port, ca });
   await once(socket, 'secureConnect');
@@ -26,7 +26,7 @@ async function shownBy(server: TestServer, ca: string | Buffer): Promise<string>
 }
 
 describe('--cert-dir', () => {
-  it('is served from when it holds apiserver.crt and apiserver.key', async () => {
+  it('provides the serving certificate if it contains apiserver.crt and apiserver.key', async () => {
     const authority = createAuthority('their-ca', validity);
     const pair = createServerCertificate(authority, 'their-ca', 'theirs', ['127.0.0.1'], validity);
     await writeFile(join(folder, 'apiserver.crt'), pair.certificate);
@@ -36,7 +36,7 @@ describe('--cert-dir', () => {
     await server.stop();
   });
 
-  it('is left alone when it does not', async () => {
+  it('is ignored if it lacks those files', async () => {
     const server = await TestServer.start([`--cert-dir=${join(folder, 'missing')}`]);
     expect(await shownBy(server, server.authority)).toBe('kube-apiserver');
     await server.stop();
@@ -53,7 +53,7 @@ describe('--disable-admission-plugins', () => {
 });
 
 describe('--max-txn-ops', () => {
-  it('bounds the ports that one Service may claim', async () => {
+  it('limits the number of node ports that one Service can allocate', async () => {
     const ports = Array.from({ length: 150 }, (_, index) => ({
       name: `p-${index}`,
       port: 1000 + index,

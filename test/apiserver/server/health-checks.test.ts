@@ -3,7 +3,7 @@ import { healthChecks, ServerState } from '../../../apiserver/server/serving/hea
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
-it('who asks for /healthz while the server starts is answered when it has, or after half a second', async () => {
+it('/healthz waits up to 500 ms for a starting server to become ready', async () => {
   const clock = new SteppedClock(0);
   const state = new ServerState();
   const ground = { store: openInMemoryStore(clock), clock };

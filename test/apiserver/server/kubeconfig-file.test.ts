@@ -1,4 +1,5 @@
-// The admin's kubeconfig: there when the server says it is well, and never another server's.
+// Tests that the admin kubeconfig exists once the server is healthy, and never overwrites that of
+// another server.
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -40,7 +41,7 @@ const statusOf = (port: number, path: string): Promise<number> =>
     sent.end();
   });
 
-it.each(['/healthz', '/readyz'])('is there once %s says ok', async (path) => {
+it.each(['/healthz', '/readyz'])('exists once %s returns 200', async (path) => {
   const dataDir = join(folder, path);
   const [port = 0] = await freePorts(1);
   const starting = start(`--data-dir=${dataDir}`, '--in-memory', `--secure-port=${port}`);
@@ -49,7 +50,7 @@ it.each(['/healthz', '/readyz'])('is there once %s says ok', async (path) => {
   await starting;
 });
 
-it('stays that of the server on disk when one in memory starts in its folder', async () => {
+it('is not overwritten by an in-memory server in the same data directory', async () => {
   const flag = `--data-dir=${join(folder, 'shared')}`;
   const durable = await start(flag);
   const before = await readFile(durable.kubeconfigPath ?? '', 'utf8');
@@ -58,7 +59,7 @@ it('stays that of the server on disk when one in memory starts in its folder', a
   expect(await readFile(other.kubeconfigPath ?? '', 'utf8')).toContain(`server: ${other.url}\n`);
 });
 
-it('is where it was when a server in memory starts again on its port', async () => {
+it('keeps its path when an in-memory server restarts on the same port', async () => {
   const [port = 0] = await freePorts(1);
   const flags = [`--data-dir=${join(folder, 'again')}`, '--in-memory', `--secure-port=${port}`];
   const before = await start(...flags);
@@ -66,7 +67,7 @@ it('is where it was when a server in memory starts again on its port', async () 
   expect((await start(...flags)).kubeconfigPath).toBe(before.kubeconfigPath);
 });
 
-it('can be written by several at a time', async () => {
+it('can be written concurrently', async () => {
   const path = join(folder, 'contested');
   await Promise.all(Array.from({ length: 20 }, (_, i) => writePrivate(path, `text ${i}`)));
   expect(await readFile(path, 'utf8')).toMatch(/^text \d+$/);

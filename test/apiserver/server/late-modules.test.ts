@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { loadLateModules } from '../../../apiserver/server/serving/preload-modules.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
-it('modules of pages that nobody asks for at once are loaded after the start, if it lives so long', async () => {
+it('preloads lazy modules after startup unless the server stops first', async () => {
   for (const isStopped of [false, true]) {
     const clock = new SteppedClock(0);
     const stop = new AbortController();

@@ -5,7 +5,7 @@ import { toApiError } from '../../../apiserver/storage/store-errors.js';
 import type { MemberInfo } from '../../../store/index.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
-/** A cluster whose leader comes and goes as the test says. */
+/** A fake cluster whose leadership the test controls. */
 class Elections {
   hasLeader = true;
   unreachable: readonly MemberInfo[] = [];
@@ -30,7 +30,7 @@ const b: MemberInfo = {
   isLearner: false,
 };
 
-/** What the client sees. */
+/** Converts a failure to the API error that a client would receive. */
 const seen = (answer: Promise<unknown>): Promise<unknown> =>
   answer.catch((error: unknown) => {
     const made = toApiError(error);
@@ -45,7 +45,7 @@ describe('a cluster without a leader', () => {
     details: undefined,
   };
 
-  it('is waited for while it changes', async () => {
+  it('lets requests wait through a short election', async () => {
     const [elections, clock] = [new Elections(), new SteppedClock(0)];
     const patience = new LeaderPatience(elections, clock);
     elections.change(false);
@@ -58,14 +58,14 @@ describe('a cluster without a leader', () => {
     expect(await asked).toBe('done');
   });
 
-  it('is told after three seconds to who waits and to who comes, with no word of trying again', async () => {
+  it('fails pending and new requests after three seconds, without a retry hint', async () => {
     const [elections, clock] = [new Elections(), new SteppedClock(0)];
     const patience = new LeaderPatience(elections, clock);
     elections.unreachable = [b];
     const waiting = seen(patience.ask(() => new Promise(() => undefined)));
     elections.change(false);
     clock.advance(1_000);
-    elections.change(false); // another election in vain
+    elections.change(false); // Another election fails.
     clock.advance(2_000);
     expect(await waiting).toEqual(gone);
     const later = (): Promise<unknown> => seen(patience.ask(() => Promise.resolve('answered')));

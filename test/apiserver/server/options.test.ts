@@ -1,4 +1,5 @@
-// What startCluster and its cluster are given: a mistake is a ClusterError that names the option and what it takes.
+// Tests that an invalid argument to startCluster or a Cluster method throws a ClusterError that
+// names the option and the expected value.
 import { resolve } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { startCluster, type Cluster, type ClusterOptions } from '../../../apiserver/index.js';
@@ -17,8 +18,8 @@ afterEach(async () => {
 const configMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
 
 describe('startCluster', () => {
-  it('says that no etcd answers', async () => {
-    // A minute of waiting in a hundredth of a second.
+  it('reports an unreachable etcd', async () => {
+    // Speed up the clock so that a minute passes in a few milliseconds.
     const clock: Clock = {
       ...systemClock,
       monotonic: () => systemClock.monotonic() * 10_000,
@@ -32,8 +33,9 @@ describe('startCluster', () => {
     });
   });
 
-  it('says which option it does not know, and which is like it', async () => {
-    const mistyped = { crd: 'config/crd' } as ClusterOptions; // as: JavaScript takes anything
+  it('reports an unknown option and suggests the closest one', async () => {
+    // Safe because JavaScript callers can pass any value.
+    const mistyped = { crd: 'config/crd' } as ClusterOptions;
     await expect(start(mistyped)).rejects.toMatchObject({
       option: 'crd',
       message: 'unknown option: crd; did you mean crds?',
@@ -61,7 +63,7 @@ describe('startCluster', () => {
       { crds: new URL('https://example.com/crds') },
       'crds: expected the URL of a file, not https://example.com/crds',
     ],
-  ])('says that %s is wrong', async (option, options, message) => {
+  ])('reports an invalid %s', async (option, options, message) => {
     await expect(start(options)).rejects.toMatchObject({ name: 'ClusterError', option, message });
   });
 
@@ -79,13 +81,15 @@ describe('startCluster', () => {
     ],
     ['signal', 1000, 'invalid value 1000 for signal: expected an AbortSignal'],
     ['objects', null, 'objects: expected a path, the URL of a file, or an object, not null'],
-  ])('says what %s takes, also in JavaScript: %j', async (option, value, message) => {
-    const options = { [option]: value } as ClusterOptions; // as: JavaScript takes anything
+  ])('reports the expected type of %s for %j', async (option, value, message) => {
+    // Safe because JavaScript callers can pass any value.
+    const options = { [option]: value } as ClusterOptions;
     await expect(start(options)).rejects.toMatchObject({ name: 'ClusterError', option, message });
   });
 
-  it('says what it takes itself, and what a user is', async () => {
-    const wrong = (value: unknown) => value as never; // as: JavaScript takes anything
+  it('rejects options, users and groups of the wrong type', async () => {
+    // Safe because JavaScript callers can pass any value.
+    const wrong = (value: unknown) => value as never;
     await expect(start(wrong(null))).rejects.toThrow('an options object, not null');
     const cluster = await start();
     const user = "expected a user, such as { name: 'alice' }, not 'alice'";
@@ -96,8 +100,8 @@ describe('startCluster', () => {
     expect(() => cluster.client(wrong({ name: 'alice' }))).toThrow('expected a string');
   });
 
-  it('finds definitions by the URL of their folder', async () => {
-    // From test/apiserver/cluster of the build folder.
+  it('loads CRDs from a directory URL', async () => {
+    // The path is relative to the compiled test file.
     const crds = new URL('../../../../docs/examples/operator/config', import.meta.url);
     const websites = { apiVersion: 'example.com/v1', kind: 'Website' };
     expect((await (await start({ crds })).client().list(websites)).items).toEqual([]);

@@ -1,6 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { PatientStore, untilStoreAnswers } from '../../../apiserver/server/storage-backend/read-retry-store.js';
+import {
+  PatientStore,
+  untilStoreAnswers,
+} from '../../../apiserver/server/storage-backend/read-retry-store.js';
 import {
   StoreError,
   type KeyValueStore,
@@ -15,7 +18,7 @@ const key = Uint8Array.of(1);
 const put: Txn = { compare: [], success: [{ type: 'put', key, value: key }], failure: [] };
 const read: Txn = { compare: [], success: [{ type: 'range', key }], failure: [] };
 
-/** The real store in memory, whose first answers are lost to changes of leader. */
+/** Returns an in-memory store whose first calls fail with a leader change. */
 function shaken(failures: number): { store: KeyValueStore; asked: () => number } {
   const store = openInMemoryStore(new SteppedClock(0));
   let asked = 0;
@@ -37,28 +40,28 @@ function shaken(failures: number): { store: KeyValueStore; asked: () => number }
   };
 }
 
-describe('a change of leader', () => {
-  it('is not noticed by reads', async () => {
+describe('a leader change', () => {
+  it('causes reads to be retried', async () => {
     const once = shaken(1);
     expect(await once.store.range({ key })).toMatchObject({ count: 0 });
     expect(await shaken(2).store.txn(read)).toMatchObject({ succeeded: true });
     expect(once.asked()).toBe(2);
   });
 
-  it('is told to those who write: it may have happened', async () => {
+  it('fails a write without a retry, because it may have been applied', async () => {
     const once = shaken(1);
     await expect(once.store.txn(put)).rejects.toMatchObject({ code: 'leader-changed' });
     expect(once.asked()).toBe(1);
   });
 
-  it('ends reads when there is no end of it', async () => {
+  it('fails a read once the retries are exhausted', async () => {
     await expect(shaken(100).store.range({ key })).rejects.toMatchObject({
       code: 'leader-changed',
     });
   });
 });
 
-describe('a step of the start', () => {
+describe('a startup step', () => {
   const step = (failures: readonly unknown[]): (() => Promise<string>) => {
     const left = [...failures];
     return () => {
@@ -82,7 +85,7 @@ describe('a step of the start', () => {
     expect(await done).toBe('done');
   });
 
-  it('does not wait for what will not change, nor when it is to be given up', async () => {
+  it('does not retry after a permanent error or an abort', async () => {
     const clock = new SteppedClock(0);
     const { signal } = new AbortController();
     const hopeless = untilStoreAnswers(step([new StoreError('no-space')]), clock, signal);

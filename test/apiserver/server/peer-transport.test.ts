@@ -24,7 +24,7 @@ const handlers: Parameters<Transport['start']>[1] = {
   lostData: () => undefined,
 };
 
-it('members whose certificate is good for serving alone show another one to those they dial', async () => {
+it('a member with a server-only certificate dials peers with a separate client certificate', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'frontdesk-transport-'));
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   const authority = createAuthority('ca', valid);
@@ -48,7 +48,8 @@ it('members whose certificate is good for serving alone show another one to thos
   const ports = await freePorts(3);
   const urls = ports.map((port) => `https://127.0.0.1:${port}`);
   const open = async (at: number, tls: TlsFiles): Promise<Transport> => {
-    const peers = { listenUrls: [urls[at]!], tls } as unknown as PeerConfig; // as: the rest is not for the transport
+    // Safe because the transport reads no other fields.
+    const peers = { listenUrls: [urls[at]!], tls } as unknown as PeerConfig;
     const transport = await openTransport({ peers, electionMs: 1000 }, undefined, systemClock);
     await transport!.start({ clusterId: 1n, memberId: BigInt(at + 1) }, handlers);
     return transport!;

@@ -1,11 +1,11 @@
-// Whoever comes with a token and has no role is named in the log.
+// Tests the log message about token file users that have no role binding.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { TestServer } from '../../support/running-server.js';
 
-it('the command that the log gives for them makes nobody an administrator', async () => {
+it('suggests a binding to the edit role, not to cluster-admin', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'frontdesk-'));
   const tokens = join(folder, 'tokens.csv');
   await writeFile(tokens, 'secret,alice,alice\nother,bob,bob\n');

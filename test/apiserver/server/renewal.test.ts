@@ -1,4 +1,5 @@
-// Keys and certificates change while the server runs: new connections see the new ones, and who was trusted no longer is not served.
+// Tests key and certificate rotation while the server runs: new connections use the new files, and
+// clients that are no longer trusted are rejected.
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { Agent } from 'node:https';
@@ -25,7 +26,7 @@ const dayMs = 24 * 3600 * 1000;
 const valid = validity(systemTimeMs(), 100);
 const lookMs = 5_000;
 
-it('the certificates that a server made are made again a month before they expire', async () => {
+it('renews generated certificates a month before they expire', async () => {
   const pki = await OwnPki.open({ directory: undefined, keep: false, hosts: ['localhost'] });
   const { authority, serving, admin } = pki;
   expect(await pki.renew(systemTimeMs() + 300 * dayMs)).toBe(false);
@@ -35,7 +36,7 @@ it('the certificates that a server made are made again a month before they expir
   expect(pki.admin.certificate).not.toBe(admin.certificate);
 });
 
-it('a server that runs keeps its authority to the end, in its files too', async () => {
+it('never replaces the CA of a running server, in memory or on disk', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-renewal-'));
   const pki = await OwnPki.open({ directory, keep: true, hosts: ['localhost'] });
   const { authority } = pki;
@@ -46,7 +47,7 @@ it('a server that runs keeps its authority to the end, in its files too', async 
   await rm(directory, { recursive: true });
 });
 
-it('a file with a certificate that cannot be read is not used, whatever else is in it', () => {
+it('rejects a bundle that contains an unparsable certificate', () => {
   const { certificate } = createAuthority('good', valid);
   const broken = certificate.replace(/M/g, 'N');
   expect(checkCertificate(certificate + certificate)).toBe(certificate + certificate);
@@ -54,12 +55,12 @@ it('a file with a certificate that cannot be read is not used, whatever else is 
   expect(() => checkCertificate('')).toThrow('no PEM certificate in it');
 });
 
-describe('files that flags name', () => {
+describe('reloading of files named by flags', () => {
   const clock = new PatientClock(lookMs);
   const [old, young] = ['old', 'young'].map((name) => createAuthority(name, valid)) as [
     KeyPair,
     KeyPair,
-  ]; // as: two names
+  ]; // Safe because the array has two elements.
   const servingOf = (name: string): KeyPair =>
     createServerCertificate(old, 'old', name, ['127.0.0.1'], valid);
   const clientOf = (authority: KeyPair, issuer: string): Agent => {
@@ -98,21 +99,22 @@ describe('files that flags name', () => {
       socket.once('error', reject);
     });
 
-  /** The files are read some turns after the clock has struck. */
+  /** Advances the clock until the condition holds, since the files are reloaded asynchronously. */
   async function until(isSo: () => Promise<boolean>): Promise<void> {
     for (let at = 0; at < 2_000; at++) {
       clock.pass(lookMs);
       if (await isSo()) return;
     }
-    throw new Error('it never came');
+    throw new Error('the condition was never met');
   }
 
-  it('tokens are signed with a new key, and those of before hold', async () => {
+  it('signs tokens with the new key and still accepts earlier tokens', async () => {
     const ann = clientOf(old, 'old');
     const path = '/api/v1/namespaces/default/serviceaccounts/default/token';
     const tokenOf = async (): Promise<string> => {
       const { json } = await server.ask(path, { method: 'POST', body: '{}', agent: ann });
-      return (json['status'] as { token: string }).token; // as: a TokenRequest's
+      // Safe because a TokenRequest status has a token.
+      return (json['status'] as { token: string }).token;
     };
     const headOf = (token: string): string | undefined => token.split('.')[0];
     const before = await tokenOf();
@@ -126,7 +128,7 @@ describe('files that flags name', () => {
     for (const agent of [ann, stranger]) agent.destroy();
   });
 
-  it('a certificate is served when its key is there, too', async () => {
+  it('serves a new certificate only once its key matches', async () => {
     const second = servingOf('second');
     expect(await shownName()).toBe('first');
     await put('tls.crt', second.certificate);
@@ -136,7 +138,7 @@ describe('files that flags name', () => {
     await until(async () => (await shownName()) === 'second');
   });
 
-  it('who has a certificate of an authority that is gone is refused, on old connections too', async () => {
+  it('rejects clients of a removed CA, including on existing connections', async () => {
     const [ann, newAnn] = [clientOf(old, 'old'), clientOf(young, 'young')];
     const codeOf = async (agent: Agent): Promise<number> => (await ask(agent)).code;
     const ask = (agent: Agent) => server.ask('/api/v1/nodes', { agent });
@@ -146,7 +148,7 @@ describe('files that flags name', () => {
     await once(silent, 'secureConnect');
     await put('ca.crt', young.certificate);
     await until(async () => (await codeOf(ann)) === 401);
-    // Its agent goes on with the session of before.
+    // The agent reconnects by resuming its previous TLS session.
     ann.destroy();
     expect(await codeOf(ann)).toBe(401);
     silent.write('GET /api/v1/nodes HTTP/1.1\r\nHost: here\r\nConnection: close\r\n\r\n');
@@ -156,7 +158,7 @@ describe('files that flags name', () => {
     for (const agent of [ann, newAnn]) agent.destroy();
   });
 
-  it('a file is not followed that holds a broken certificate, or makes users proxies', async () => {
+  it('ignores a client CA file that is corrupt or overlaps with the request header CA', async () => {
     await put('users.crt', old.certificate);
     await put('proxies.crt', young.certificate);
     const told: string[] = [];

@@ -1,4 +1,4 @@
-// A log that is full begins anew, and old ones go by number and age.
+// Tests log rotation by size, and removal of old files by count and age.
 import { mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** Each line a day after the one before. */
+/** Writes the lines one day apart and returns the file names in the directory. */
 async function write(rotation: AuditRotation, ...lines: readonly string[]): Promise<string[]> {
   const file = await RotatedFile.open(join(folder, 'audit.log'), rotation, { now: () => nowMs });
   for (const line of lines) {
@@ -31,13 +31,13 @@ async function write(rotation: AuditRotation, ...lines: readonly string[]): Prom
 }
 const read = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
 
-it('gets its time in its name when the next line has no room', async () => {
+it('rotates to a timestamped name when the next line does not fit', async () => {
   expect(await write(all, 'one', 'two', 'three')).toEqual([old('03T00-00'), 'audit.log']);
   expect(await read(old('03T00-00'))).toBe('one\ntwo\n');
   expect(await read('audit.log')).toBe('three\n');
 });
 
-it('goes on after a start, and never cuts a line', async () => {
+it('continues an existing file after a restart and never splits a line', async () => {
   await write(all, 'one');
   expect(await write(all, 'a line that is too long', 'two')).toHaveLength(3);
   expect(await read('audit.log')).toBe('two\n');
@@ -45,7 +45,7 @@ it('goes on after a start, and never cuts a line', async () => {
   expect(await read(old('03T00-00'))).toBe('a line that is too long\n');
 });
 
-it('many lines at once are cut between lines, too', async () => {
+it('rotates between lines within a batch', async () => {
   const file = await RotatedFile.open(join(folder, 'audit.log'), all, { now: () => nowMs });
   for (let line = 0; line < 100; line++) file.write(`${line}\n`);
   await new Promise((resolve) => file.end(resolve));
@@ -55,7 +55,7 @@ it('many lines at once are cut between lines, too', async () => {
   for (const text of texts) expect(text.length).toBeLessThanOrEqual(10);
 });
 
-it('keeps as many as it is told, and as long; what is not its own stays', async () => {
+it('removes backups beyond the count and age limits, but no unrelated files', async () => {
   await writeFile(join(folder, 'audit-notes.log'), '');
   const lines = ['first one', 'second one', 'third one', 'fourth one', 'fifth one'];
   expect(await write({ ...all, countMax: 2 }, ...lines)).toEqual([
@@ -67,7 +67,7 @@ it('keeps as many as it is told, and as long; what is not its own stays', async 
   ]);
 });
 
-it('tells what it could not write, and goes on', async () => {
+it('reports lost lines and keeps writing', async () => {
   const path = join(folder, 'audit.log');
   const file = await RotatedFile.open(path, all, { now: () => nowMs });
   const lost: number[] = [];
@@ -83,7 +83,7 @@ it('tells what it could not write, and goes on', async () => {
   expect(await read('audit.log')).toBe('third one\n');
 });
 
-it('packs old ones', async () => {
+it('compresses rotated files', async () => {
   const names = await write({ ...all, isPacked: true }, 'first one', 'second one');
   expect(names).toEqual([`${old('02T00-00')}.gz`, 'audit.log']);
   const packed = await readFile(join(folder, `${old('02T00-00')}.gz`));

@@ -55,7 +55,7 @@ const share = (
 const leasesOf = ({ kvs }: RangeResult): bigint[] => kvs.map(({ lease }) => lease);
 
 describe('servers that share a store', () => {
-  it('know each other’s authorities, their own first, and hear of those that come', async () => {
+  it("trust each other's CAs, list their own first, and are notified of new ones", async () => {
     const shared = store();
     const [first, second] = [authority('first'), authority('second')];
     let told: (all: readonly string[]) => void = () => undefined;
@@ -70,11 +70,11 @@ describe('servers that share a store', () => {
     expect((await shared.status()).revision).toBe(revision);
   });
 
-  it('take their authority along when they have no folder, and keep it as long as they live', async () => {
+  it('without a data directory publish their CA only while they run', async () => {
     const shared = store();
     const [living, next] = [authority('living'), authority('next')];
     await share(shared, living, undefined, undefined, { dataDir: undefined });
-    // It was cut off from the store for too long.
+    // Simulate a lease that expired during a long partition from the store.
     const [lost] = await shared
       .range({ key: Uint8Array.of(0), end: Uint8Array.of(0) })
       .then(leasesOf);
@@ -94,7 +94,7 @@ describe('servers that share a store', () => {
     expect(names).toEqual(['CN=next', 'CN=living']);
   });
 
-  it('take back what they had when they start with another, and the others hear of it', async () => {
+  it('withdraw their old CA when they restart with a new one, and notify the others', async () => {
     const shared = store();
     const [stolen, next, other] = [authority('stolen'), authority('next'), authority('other')];
     const [dataDir, end] = [join(folder, 'robbed'), new AbortController()];
@@ -108,7 +108,7 @@ describe('servers that share a store', () => {
     expect(known).toEqual([other.certificate, next.certificate]);
   });
 
-  it('tell again what they still have, when one who had the same takes it back', async () => {
+  it('republish their CA if another server with the same CA withdraws it', async () => {
     const shared = store();
     const [same, next] = [authority('same'), authority('next')];
     const [dataDir, end] = [join(folder, 'first'), new AbortController()];
@@ -117,13 +117,13 @@ describe('servers that share a store', () => {
     end.abort();
     let known: readonly string[] = [];
     await share(shared, next, (all) => (known = all), undefined, { dataDir });
-    // Whatever was told before, this is told later.
+    // This notification arrives after all earlier ones.
     await share(shared, authority('last'));
     while (known.length < 3) await nextTurn();
     expect(known).toContain(same.certificate);
   });
 
-  it('keep their keys to themselves', async () => {
+  it('never publish private keys', async () => {
     const shared = store();
     await share(shared, authority('own'));
     const all = await shared.range({ key: Uint8Array.of(0), end: Uint8Array.of(0) });
@@ -132,7 +132,7 @@ describe('servers that share a store', () => {
     expect(texts).not.toContain('PRIVATE KEY');
   });
 
-  it('trust no leaf certificate, none that has run out, no rubbish, and nobody of another root', async () => {
+  it('ignore leaf, expired and malformed certificates, and CAs under another key prefix', async () => {
     const shared = store();
     const own = authority('own');
     const leaf = createClientCertificate(

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { Lifetime } from '../../../apiserver/server/shutdown-stack.js';
 
-describe('the lifetime of a server', () => {
-  it('closes in reverse, and at once what a start that was given up has still opened', async () => {
+describe('the shutdown stack', () => {
+  it('closes resources in reverse order, and immediately if they are added after shutdown', async () => {
     const closed: string[] = [];
     const lifetime = new Lifetime();
     const open = (name: string): void => {

@@ -44,7 +44,7 @@ const limits = (some: Partial<TlsLimits>): TlsLimits => ({
   ...some,
 });
 
-/** As an authority publishes it; nobody looks at the signature of a file that the operator names. */
+/** Builds a CRL with a dummy signature, which is not verified for an operator-supplied file. */
 function revocationList(...revoked: readonly X509Certificate[]): Buffer {
   const algorithm = new AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' });
   const time = new Time(new Date(valid.notBeforeMs));
@@ -72,8 +72,8 @@ function revocationList(...revoked: readonly X509Certificate[]): Buffer {
 const pemOf = (der: Buffer): string =>
   `-----BEGIN X509 CRL-----\n${der.toString('base64')}\n-----END X509 CRL-----\n`;
 
-describe('rules for certificates', () => {
-  it('ask for one of the names, or one of the hosts', () => {
+describe('certificate verification rules', () => {
+  it('require an allowed common name or host name', () => {
     const no = 'client certificate authentication failed';
     const byName = readTlsRules(limits({ allowedNames: ['one', 'three'] }), '');
     expect([one, two].map((each) => byName.refusal?.(each))).toEqual([undefined, no]);
@@ -83,7 +83,7 @@ describe('rules for certificates', () => {
     expect(asked.map(isFor)).toEqual([true, true, true, false, false, false]);
   });
 
-  it('refuse who was revoked, as soon as the file says so', async () => {
+  it('reject a revoked certificate as soon as the CRL file changes', async () => {
     const crlFile = join(folder, 'revoked.crl');
     await writeFile(crlFile, revocationList());
     const { refusal } = readTlsRules(limits({ crlFile }), 'client-crl-file');
@@ -105,7 +105,7 @@ describe('rules for certificates', () => {
     }
   });
 
-  it('know cipher suites by their names in Go', () => {
+  it("accept Go's cipher suite names", () => {
     const go =
       'TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256,TLS_RSA_WITH_AES_256_GCM_SHA384,TLS_AES_128_GCM_SHA256';
     expect(cipherSuites(go)).toEqual(['ECDHE-RSA-AES128-SHA256', 'AES256-GCM-SHA384']);

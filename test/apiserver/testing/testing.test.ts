@@ -1,4 +1,4 @@
-// frontdesk/testing as its users meet it: jest's hooks are global here, too.
+// Tests frontdesk/testing as its users run it, with jest's global hooks.
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { testCluster, type Framework } from '../../../apiserver/testing/index.js';
 
@@ -9,7 +9,7 @@ const configMap = (name: string, data: Record<string, string> = {}) => ({
   data,
 });
 
-describe('a cluster for the tests of a file', () => {
+describe('testCluster', () => {
   const cluster = testCluster({ objects: [configMap('from-the-start')] });
   const names = async (): Promise<string[]> => {
     const { items } = await cluster
@@ -18,22 +18,22 @@ describe('a cluster for the tests of a file', () => {
     return items.map(({ metadata }) => metadata.name).filter((name) => name !== 'kube-root-ca.crt');
   };
 
-  it('takes what a test makes', async () => {
+  it('holds the objects that a test creates', async () => {
     await cluster.client().create(configMap('mine'));
     expect(await names()).toEqual(['from-the-start', 'mine']);
   });
 
-  it('is as new for the next', async () => {
+  it('is reset before the next test', async () => {
     expect(await names()).toEqual(['from-the-start']);
   });
 
-  it('gives a test a namespace of its own', async () => {
+  it('creates a unique namespace on request', async () => {
     const [one, other] = await Promise.all([cluster.newNamespace(), cluster.newNamespace()]);
     expect(one).toMatch(/^test-/);
     expect(other).not.toBe(one);
   });
 
-  it('waits until an object is as it should be, and until it has gone', async () => {
+  it('waits for a condition on an object, and for its deletion', async () => {
     const client = cluster.client();
     const object = configMap('awaited');
     const done = cluster.until<typeof object>(object, ({ data }) => data['done'] === 'yes');
@@ -45,7 +45,7 @@ describe('a cluster for the tests of a file', () => {
     await gone;
   });
 
-  it('goes on while a test has time in its hands', async () => {
+  it('keeps working under fake timers', async () => {
     jest.useFakeTimers();
     try {
       const name = await cluster.newNamespace();
@@ -57,7 +57,7 @@ describe('a cluster for the tests of a file', () => {
     }
   });
 
-  it('tells what was there instead, and who wrote it', async () => {
+  it('reports the current object and its writers when a wait times out', async () => {
     const stuck = await cluster
       .client('bob', ['system:masters'])
       .create(configMap('stuck', { step: '1' }));
@@ -71,24 +71,24 @@ describe('a cluster for the tests of a file', () => {
   });
 });
 
-describe('a cluster that is kept between tests', () => {
+describe('testCluster with resetBetweenTests: false', () => {
   const cluster = testCluster({ resetBetweenTests: false });
 
-  it('takes what a test makes', async () => {
+  it('accepts an object in one test', async () => {
     await cluster.client().create(configMap('kept'));
   });
 
-  it('has it for the next', async () => {
+  it('still has the object in the next test', async () => {
     await cluster.until(configMap('kept'));
   });
 });
 
-describe('what a cluster has to say', () => {
+describe('testCluster warnings', () => {
   const warn = jest.spyOn(console, 'warn').mockReturnValue();
   afterEach(() => {
     warn.mockClear();
   });
-  /** Its hooks, to be called as a framework would. */
+  /** The registered hooks, which the tests call as a framework would. */
   const hooks: [name: string, run: () => Promise<void> | void][] = [];
   const names = ['beforeAll', 'beforeEach', 'afterEach', 'afterAll'];
   const framework: Framework = Object.fromEntries(
@@ -101,14 +101,14 @@ describe('what a cluster has to say', () => {
   beforeAll(() => call('beforeAll'));
   afterAll(() => call('afterAll'));
 
-  it('is printed: that tests run at the same time, and take from each other what they make', async () => {
+  it("are printed when concurrent tests would reset each other's objects", async () => {
     for (const name of ['beforeEach', 'afterEach', 'beforeEach']) await call(name);
     expect(warn).not.toHaveBeenCalled();
     await Promise.all([call('beforeEach'), call('beforeEach')]);
     expect(warn.mock.calls).toEqual([[expect.stringContaining('resetBetweenTests: false')]]);
   });
 
-  it('is printed: what the API warns of, once', async () => {
+  it('are printed once for each API warning', async () => {
     const kind = { apiVersion: 'v1', kind: 'ConfigMap', colour: 'red' };
     for (const name of ['one', 'other'])
       await cluster.client().create({ ...kind, metadata: { name } });
@@ -116,7 +116,7 @@ describe('what a cluster has to say', () => {
   });
 });
 
-describe('a mistake', () => {
+describe('misuse of testCluster', () => {
   const tooEarly = testCluster();
   let message = '';
   try {
@@ -125,11 +125,11 @@ describe('a mistake', () => {
     message = String(error);
   }
 
-  it('is told when the cluster is asked for beside the tests', () => {
+  it('throws if the cluster is accessed outside a test', () => {
     expect(message).toContain('the cluster starts before the first test');
   });
 
-  it('is told when there is no test framework', () => {
+  it('throws if there is no test framework', () => {
     expect(() => testCluster({}, {})).toThrow('testCluster finds no test framework');
   });
 });

@@ -1,4 +1,5 @@
-// A collector of OpenTelemetry: OTLP over gRPC, as far as its messages speak of spans (opentelemetry/proto/collector/trace/v1).
+// A minimal OpenTelemetry collector that receives spans over OTLP/gRPC
+// (opentelemetry/proto/collector/trace/v1).
 import { Server, ServerCredentials, type sendUnaryData, type ServerUnaryCall } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 
@@ -45,13 +46,13 @@ interface Sent {
 type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export interface Span {
-  /** Ids in hex; '' = none. */
+  /** IDs are hexadecimal, and empty if absent. */
   readonly traceId: string;
   readonly spanId: string;
   readonly parentId: string;
   readonly state: string;
   readonly name: string;
-  /** 2 = of a server. */
+  /** The span kind, where 2 is SPAN_KIND_SERVER. */
   readonly kind: number;
   readonly startMs: number;
   readonly endMs: number;
@@ -66,7 +67,8 @@ const attributesOf = (list: readonly KeyValue[] = []): Attributes =>
 
 function spansOf(bytes: Buffer): readonly Span[] {
   const decoded = requestType.toObject(requestType.decode(bytes), { bytes: String, longs: String });
-  const { resourceSpans } = decoded as Sent; // as: the message above
+  // Safe because Sent mirrors the message definition above.
+  const { resourceSpans } = decoded as Sent;
   return resourceSpans.flatMap(({ resource, scopeSpans }) =>
     scopeSpans.flatMap(({ spans }) =>
       spans.map((span) => ({

@@ -1,4 +1,4 @@
-// The program with --tracing-config-file, and a real collector: what comes there is decoded.
+// Runs the server with --tracing-config-file and checks the spans that a collector receives.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ const traceId = '0af7651916cd43dd8448eb211c80319c';
 const spanId = 'b7ad6b7169203331';
 const sampled = `00-${traceId}-${spanId}-01`;
 
-/** What the collector was sent by a server that did `work` and was stopped. */
+/** Starts a server, runs `work`, stops the server and returns the exported spans. */
 async function spansOf(
   config: string,
   work: (api: ApiClient) => Promise<unknown>,
@@ -42,7 +42,7 @@ async function spansOf(
   return [...collector.spans];
 }
 
-describe('a request whose client records a trace', () => {
+describe('a request with a sampled traceparent', () => {
   let spans: readonly Span[];
   beforeAll(async () => {
     spans = await spansOf('', async (api) => {
@@ -54,7 +54,7 @@ describe('a request whose client records a trace', () => {
     });
   });
 
-  it('goes on in it, and nobody else is recorded', () => {
+  it('continues the trace, while other requests are not recorded', () => {
     const servers = spans.filter(({ kind }) => kind === 2);
     expect(servers).toEqual([
       expect.objectContaining({
@@ -72,7 +72,7 @@ describe('a request whose client records a trace', () => {
     ]);
   });
 
-  it('has a span in it for each of its steps', () => {
+  it('has a child span for each stage', () => {
     const [server] = spans.filter(({ kind }) => kind === 2);
     const steps = spans.filter(({ parentId }) => parentId === server?.spanId);
     expect(steps.map(({ name }) => name)).toContain('log, disks and majority');
@@ -85,7 +85,7 @@ describe('a request whose client records a trace', () => {
   });
 });
 
-it('chance picks others, and who is no administrator is linked to instead of followed', async () => {
+it('samples by rate, and links to the trace of a non-administrator instead of continuing it', async () => {
   const tokens = join(folder, 'tokens.csv');
   await writeFile(tokens, 'token-of-ada,ada,1\n');
   const spans = await spansOf(
@@ -113,7 +113,7 @@ it.each([
     'kind: TracingConfiguration\napiVersion: apiserver.config.k8s.io/v1\nrate: 1',
     'unknown field "rate"',
   ],
-])('a file that says %j is refused: %s', async (text, why) => {
+])('rejects the configuration %j: %s', async (text, why) => {
   const file = join(folder, 'wrong.yaml');
   await writeFile(file, text);
   const { code, stderr } = await runCommand(['serve', `--tracing-config-file=${file}`]);

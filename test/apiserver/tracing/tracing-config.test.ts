@@ -19,7 +19,7 @@ describe('a TracingConfiguration', () => {
     ['samplingRatePerMillion: -1', 'from 0 to 1000000'],
     ['endpoint: https://otel:4317', 'scheme https'],
     ['endpoint: 1', 'must be an address'],
-  ])('%j is refused: %s', (text, why) => {
+  ])('rejects %j: %s', (text, why) => {
     expect(() => tracingConfig(head + text)).toThrow(why);
   });
 });
@@ -29,7 +29,7 @@ describe('traceparent', () => {
   const zeros = (count: number): string => '0'.repeat(count);
 
   it.each([`00-${ids}-01`, `00-${ids}-03`, `cc-${ids}-01-what-a-later-version-says`])(
-    '%s names the trace that the request is a part of',
+    '%s is parsed as the parent span',
     (traceparent) => {
       expect(traceParentOf({ traceparent, tracestate: 'a=1' })).toEqual({
         traceId: '0af7651916cd43dd8448eb211c80319c',
@@ -49,7 +49,7 @@ describe('traceparent', () => {
     `00-${zeros(32)}-b7ad6b7169203331-01`,
     `00-0af7651916cd43dd8448eb211c80319c-${zeros(16)}-01`,
     `00-${ids}-01, 00-${ids}-01`,
-  ])('%j counts as not sent', (traceparent) => {
+  ])('%j is ignored', (traceparent) => {
     expect(traceParentOf({ traceparent })).toBeUndefined();
   });
 });

@@ -1,9 +1,9 @@
-// Who waits for a webhook that is busy.
+// Tests queueing and fairness for calls to a busy webhook.
 import { setMaxListeners } from 'node:events';
 import { expect, it } from '@jest/globals';
 import { isTurnedAway, Lane } from '../../../apiserver/webhook-client/concurrency-limiter.js';
 
-it('a line of more than 10,000 takes nobody any more, and goes on', async () => {
+it('rejects calls beyond 10,000 queued and keeps serving the queue', async () => {
   const end = new AbortController();
   setMaxListeners(0, end.signal);
   const lane = new Lane(1);
@@ -18,7 +18,7 @@ it('a line of more than 10,000 takes nobody any more, and goes on', async () => 
   ).toHaveLength(1);
 });
 
-it('who waits for much lets others go between, and is the one to be refused', async () => {
+it('serves clients round-robin and rejects the client with the most queued calls', async () => {
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
   const lane = new Lane(1);
@@ -38,7 +38,7 @@ it('who waits for much lets others go between, and is the one to be refused', as
   expect(seen.slice(3)).toEqual(['x', 'y', 'z', 'x', 'y']);
 });
 
-it('who has nothing inside goes beside it while there is room', async () => {
+it('admits a client without active calls into spare capacity', async () => {
   const { signal } = new AbortController();
   const lane = new Lane(2, 2);
   const seen: string[] = [];
@@ -58,7 +58,7 @@ it('who has nothing inside goes beside it while there is room', async () => {
   expect(lane.isEmpty).toBe(true);
 });
 
-it('who comes again while nothing moves need not wait again', async () => {
+it('admits a returning client immediately while the limiter is stalled', async () => {
   const { signal } = new AbortController();
   const lane = new Lane(1, 1);
   const enter = async (whom: string): Promise<string> => {
@@ -75,7 +75,7 @@ it('who comes again while nothing moves need not wait again', async () => {
   expect(await enter('y')).toBe('waits');
 });
 
-it('what waits holds 256 MiB at most, and who holds most of it is refused', async () => {
+it('limits queued calls to 256 MiB and rejects the client with the most bytes', async () => {
   const { signal } = new AbortController();
   const lane = new Lane(1);
   await lane.enter(signal);
@@ -96,7 +96,7 @@ it('what waits holds 256 MiB at most, and who holds most of it is refused', asyn
   expect(outcomes.slice(2)).toEqual(['x is in', 'y is in']);
 });
 
-it("who has waited for too long goes, and takes nobody else's place", async () => {
+it('admits calls whose queue timeout expired without using the slots of other clients', async () => {
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
   const lane = new Lane(1, 1);
@@ -110,7 +110,7 @@ it("who has waited for too long goes, and takes nobody else's place", async () =
   expect(lane.isEmpty).toBe(true);
 });
 
-it('whoever is inside may be waiting for the next one: it goes in when nothing moves', async () => {
+it('admits a queued call when stalled, since an active call may depend on it', async () => {
   const { signal } = new AbortController();
   const lane = new Lane(1);
   await lane.enter(signal, 'x');

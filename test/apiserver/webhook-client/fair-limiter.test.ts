@@ -6,7 +6,7 @@ const from = (address: string, connection = 'a'): Sender => ({
   connection: address + connection,
 });
 
-/** Who wants in, as they are let in or refused. */
+/** Enqueues the clients and records the order in which they are admitted or rejected. */
 function lined(lane: FairLane, senders: readonly Sender[]): string[] {
   const seen: string[] = [];
   for (const sender of senders)
@@ -18,7 +18,7 @@ function lined(lane: FairLane, senders: readonly Sender[]): string[] {
 }
 const turn = (): Promise<void> => new Promise(setImmediate);
 
-it('addresses take turns, and the connections of each: none waits for all that others send', async () => {
+it('serves addresses, and the connections of each address, round-robin', async () => {
   const lane = new FairLane(1, 100);
   const many = [from('x'), from('x'), from('x'), from('x', 'b'), from('x', 'b'), from('x', 'c')];
   const seen = lined(lane, [from('x'), ...many, from('y')]);
@@ -32,7 +32,7 @@ it('addresses take turns, and the connections of each: none waits for all that o
   expect(next).toEqual(['ya']);
 });
 
-it('when too many wait, it is the last of whoever sends most who goes', async () => {
+it('rejects the newest request of the busiest client when the queue is full', async () => {
   const lane = new FairLane(0, 3);
   const seen = lined(lane, [from('x'), from('x'), from('x', 'b'), from('y'), from('x')]);
   await turn();

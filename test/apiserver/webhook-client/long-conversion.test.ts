@@ -1,4 +1,5 @@
-// Of an object that is stored in a few bytes a conversion webhook may make one of megabytes: what is done with it takes turns.
+// A conversion webhook can expand a small stored object to megabytes. Such an object must count as
+// large, so that processing it yields to the event loop.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { placeOf } from '../../../apiserver/rest/rest-deps.js';
@@ -27,7 +28,7 @@ afterAll(async () => {
   await hook.close();
 });
 
-it('counts as large where the webhook has said much', async () => {
+it('treats an object as large if the conversion response is large', async () => {
   const maps = { resource: 'configmaps' };
   await desk.create({ ...maps, body: { metadata: { name: 'a' } } });
   const place = placeOf(desk.deps, desk.resource(maps), 'default', 'a');

@@ -1,4 +1,4 @@
-// What a webhook's answer is taken for.
+// Tests how the apiVersion and kind of a webhook response are checked.
 import { expect, it } from '@jest/globals';
 import { answerOfKind } from '../../../apiserver/webhook-client/response-kind.js';
 
@@ -11,11 +11,11 @@ it.each([
   [{ kind, status }],
   [{ apiVersion: 'authorization.k8s.io/v1', status }],
   [{ apiVersion: 'authorization.k8s.io/v1', kind, status }],
-])('is what was asked for, unless it says otherwise: %j', (answer) => {
+])('accepts a response whose kind and version match or are omitted: %j', (answer) => {
   expect(answerOfKind(answer, expected)).toBe(answer);
 });
 
-it('says nothing when it is null', () => {
+it('treats null as an empty response', () => {
   expect(answerOfKind(null, expected)).toEqual({});
 });
 
@@ -27,6 +27,6 @@ it.each([
     `converting (v1beta1.${kind}) to (v1.${kind}): unknown conversion`,
   ],
   [[], "couldn't get version/kind"],
-])('is refused when it is something else: %j', (answer, why) => {
+])('rejects a response of another kind or version: %j', (answer, why) => {
   expect(() => answerOfKind(answer, expected)).toThrow(why);
 });

@@ -1,4 +1,5 @@
-// What this server shows to webhooks: a kubeconfig has a user for each of them.
+// Tests the credentials that the server presents to webhooks, selected by user name from a
+// kubeconfig.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,13 +29,13 @@ it.each([
   ['b.default.svc:443', '*.default.svc'],
   ['hook.example.com:443', '*.example.com'],
   ['example.com:443', '*'],
-])('%s sees the user %s', async (target, name) => {
+])('%s gets the credentials of the user %s', async (target, name) => {
   const names = ['a.default.svc:8443', 'a.default.svc', '*.default.svc', '*.example.com', '*'];
   const shownTo = await usersOfKubeconfig(kubeconfigOf(...names));
   expect(shownTo(target)).toMatchObject({ headers: { Authorization: `Bearer for ${name}` } });
 });
 
-it('an admission webhook knows by its token who asks', async () => {
+it('sends the bearer token to an admission webhook', async () => {
   const server = await startWebhook(() => ({ allowed: true }));
   const configuration = {
     ...{ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'WebhookAdmissionConfiguration' },

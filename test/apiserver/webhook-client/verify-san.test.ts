@@ -1,9 +1,9 @@
-// Names of certificates: what Go's clients take, and what they say of the others.
+// Tests that certificate name verification and its errors match Go's.
 import { expect, it } from '@jest/globals';
 import type { Certificate } from 'node:tls';
 import { misnamed } from '../../../apiserver/webhook-client/verify-san.js';
 
-const subject = { CN: 'hook.ns.svc' } as Certificate; // as: the other fields do not count
+const subject = { CN: 'hook.ns.svc' } as Certificate; // Safe because no other fields are read.
 
 it.each([
   ['hook.ns.svc', 'DNS:a, DNS:hook.ns.svc', undefined],

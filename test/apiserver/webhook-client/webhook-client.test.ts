@@ -1,4 +1,4 @@
-// Calls of a webhook: whom the client believes, and what it does when a connection is lost.
+// Tests webhook calls: certificate trust, lost connections, limits and fairness.
 import { getEventListeners } from 'node:events';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { laterTurn } from '../../../runtime/scheduler/yield.js';
@@ -42,28 +42,28 @@ const call = ({
     whom,
   );
 
-it('believes a webhook whose own certificate is all that its bundle holds', async () => {
+it('trusts a webhook whose own certificate is the whole CA bundle', async () => {
   expect(await call()).toEqual({ a: 1 });
   await expect(call({ authorities: other.certificate })).rejects.toThrow(
     /local issuer|unknown authority/,
   );
 });
 
-it('asks once more when a kept connection was closed meanwhile', async () => {
+it('retries once if a keep-alive connection was closed', async () => {
   await call();
   hook.closesKept = true;
   expect(await call()).toEqual({ a: 1 });
   hook.closesKept = false;
 });
 
-it('is not kept waiting by a webhook that switches to another protocol', async () => {
+it('fails immediately if the webhook switches protocols', async () => {
   hook.switchesProtocol = true;
   await expect(call()).rejects.toThrow('the webhook has switched to another protocol');
   hook.switchesProtocol = false;
   expect(await call()).toEqual({ a: 1 });
 });
 
-it('reads an answer that repeats a question, however large or deep, and not one that has many of its own', async () => {
+it('accepts a large or deep response that echoes the request, but limits other responses', async () => {
   const { answer } = hook;
   const asked = JSON.stringify({ list: Array(300_000).fill(1), text: '<'.repeat(1_500_000) });
   hook.answer = (review) => JSON.stringify(review).replaceAll('<', '\\u003c');
@@ -76,7 +76,7 @@ it('reads an answer that repeats a question, however large or deep, and not one 
   hook.answer = answer;
 });
 
-it('keeps the connection of a call that waits, however many other webhooks are called', async () => {
+it('keeps the connection of a pending call while other webhooks are called', async () => {
   const { answer } = hook;
   const leaving = new AbortController();
   const small = new WebhookClient(laterTurn, 1);
@@ -96,7 +96,7 @@ it('keeps the connection of a call that waits, however many other webhooks are c
   small.close();
 });
 
-it('leaves nothing with the signal of who asks, which may outlive millions of calls', async () => {
+it('removes its abort listener, since the signal may outlive many calls', async () => {
   const { answer } = hook;
   const { signal } = new AbortController();
   const listeners = (): number => getEventListeners(signal, 'abort').length;
@@ -110,7 +110,7 @@ it('leaves nothing with the signal of who asks, which may outlive millions of ca
   expect([whileAsked, listeners()]).toEqual([1, 0]);
 });
 
-/** While as many of anna's calls are under way as there may be at a time, and more wait. */
+/** Runs the task while anna's calls fill the concurrency limit and more are queued. */
 async function whileBusy(task: () => Promise<void>): Promise<void> {
   const { answer } = hook;
   const leaving = new AbortController();
@@ -133,14 +133,14 @@ async function whileBusy(task: () => Promise<void>): Promise<void> {
   }
 }
 
-it('answers who has asked nothing yet while it takes long with all that somebody else asks', async () => {
+it('serves a new client while another client saturates the webhook', async () => {
   await whileBusy(async () => {
     hook.answer = () => '{"a":1}';
     expect(await call({ whom: 'otto' })).toEqual({ a: 1 });
   });
 });
 
-it('has all of its time from when it is asked, however long the call has waited', async () => {
+it('does not count queueing time against the timeout', async () => {
   await whileBusy(async () => {
     const startMs = performance.now();
     await expect(call({ whom: 'anna', timeoutMs: 800 })).rejects.toThrow('deadline exceeded');
@@ -149,7 +149,7 @@ it('has all of its time from when it is asked, however long the call has waited'
   });
 });
 
-it('connects for who has asked little before all others are connected', async () => {
+it('connects for a light client before the backlog of a heavy client', async () => {
   const cold = new WebhookClient(laterTurn);
   const before = hook.reviews.length;
   const many = Array.from({ length: 60 }, () => call({ client: cold, whom: 'anna' }));
@@ -159,7 +159,7 @@ it('connects for who has asked little before all others are connected', async ()
   cold.close();
 });
 
-it('gives a webhook no less time while this server is too busy to begin a connection', async () => {
+it('does not count event loop delay before connecting against the timeout', async () => {
   const cold = new WebhookClient(laterTurn);
   const still = new Int32Array(new SharedArrayBuffer(4));
   let turnsLeft = 4;

@@ -6,8 +6,8 @@ import {
   urls,
 } from '../../../../apiserver/flags/parser/url-parsers.js';
 
-describe('URLs of flags', () => {
-  it('are sorted, once each, and keep their port', () => {
+describe('URL flags', () => {
+  it('are sorted and deduplicated, and keep default ports', () => {
     const text = 'https://b:443,http://a:80/,http://a:80,http://[::1]:2379';
     expect(urls(text)).toEqual(['http://[::1]:2379', 'http://a:80', 'https://b:443']);
     expect(urls('')).toEqual([]);
@@ -22,15 +22,15 @@ describe('URLs of flags', () => {
     ['http://a:70000', 'URL address does not have the form "host:port": http://a:70000'],
     ['http://::1:2379', 'URL address does not have the form "host:port": http://::1:2379'],
     ['http://a:1/path', 'URL must not contain a path: http://a:1/path'],
-  ])('%s is none', (text, why) => {
+  ])('reject %s', (text, why) => {
     expect(() => urls(text)).toThrow(why);
   });
 
-  it('may be a socket file', () => {
+  it('accept a Unix socket', () => {
     expect(urls('unix://a')).toEqual(['unix://a']);
   });
 
-  it('that are listened on name an address', () => {
+  it('require an IP address or localhost for listening', () => {
     expect(bindUrls('http://localhost:1,http://0.0.0.0:2')).toHaveLength(2);
     expect(() => bindUrls('http://example.com:1')).toThrow(
       'expected IP in URL for binding (http://example.com:1)',
@@ -39,7 +39,7 @@ describe('URLs of flags', () => {
 });
 
 describe('--initial-cluster', () => {
-  it('names members, each with one URL or more', () => {
+  it('lists members with one or more URLs each', () => {
     expect(initialCluster('a=http://h:2,b=http://h:3,a=http://h:1')).toEqual([
       { name: 'a', peerUrls: ['http://h:1', 'http://h:2'] },
       { name: 'b', peerUrls: ['http://h:3'] },
@@ -50,7 +50,7 @@ describe('--initial-cluster', () => {
     ['', 'expected name=http://host:port,…'],
     ['http://h:1', 'expected name=http://host:port,…'],
     ['a=http://h:1,b=http://h:1', 'duplicate URL http://h:1 in the cluster'],
-  ])('%s is none', (text, why) => {
+  ])('rejects %s', (text, why) => {
     expect(() => initialCluster(text)).toThrow(why);
   });
 });

@@ -1,4 +1,4 @@
-// Server-side apply as scripts of writes with the owners expected after each.
+// Tests server-side apply as sequences of writes and the field ownership after each.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
@@ -26,7 +26,7 @@ describe('applying a configuration', () => {
     expect(script.apply('a', configMap({ x: '1' })).live).toEqual(before);
   });
 
-  it('tells when each manager last changed the object', () => {
+  it('records when each manager last changed the object', () => {
     const script = new Script()
       .apply('a', configMap({ x: '1', y: '2' }))
       .apply('b', configMap({ x: '1' }))
@@ -37,7 +37,7 @@ describe('applying a configuration', () => {
     expect(times()).toEqual(['2026-01-01T00:00:01Z', '2026-01-01T00:00:04Z']);
   });
 
-  it('removes what it no longer lists', () => {
+  it('removes fields that the configuration omits', () => {
     const script = new Script()
       .apply('a', configMap({ x: '1', y: '2' }))
       .apply('a', configMap({ y: '2' }));
@@ -45,7 +45,7 @@ describe('applying a configuration', () => {
     expect(script.owners()).toEqual({ 'a Apply': ['.data.y'] });
   });
 
-  it('keeps what another manager also owns', () => {
+  it('keeps fields that another manager also owns', () => {
     const script = new Script()
       .apply('a', configMap({ x: '1', y: '2' }))
       .apply('b', configMap({ x: '1' }))
@@ -54,7 +54,7 @@ describe('applying a configuration', () => {
     expect(script.owners()).toEqual({ 'a Apply': ['.data.y'], 'b Apply': ['.data.x'] });
   });
 
-  it('refuses to change what another manager owns, naming each field', () => {
+  it('returns a conflict that names each field owned by another manager', () => {
     const script = new Script().create('kubectl-client-side-apply', deployment({ replicas: 1 }));
     const error = failureOf(() => script.apply('me', deployment({ replicas: 2 })));
     expect(error.toStatus()).toEqual({
@@ -139,7 +139,7 @@ describe('applying a configuration', () => {
     expect(script.owners()).toEqual({ 'a Apply': ['.spec.selector'] });
   });
 
-  it('gives fields of an object nobody tracked to before-first-apply', () => {
+  it('assigns the fields of an untracked object to before-first-apply', () => {
     const script = new Script();
     script.live = { ...configMap({ x: '1' }), metadata: { name: 'c', uid: 'u' } };
     expect(failureOf(() => script.apply('a', configMap({ x: '2' }))).message).toContain(
@@ -156,7 +156,8 @@ describe('applying a configuration', () => {
       message:
         'failed to create typed patch object (d/web; apps/v1, Kind=Deployment): .spec.foo: field not declared in schema',
     });
-    const name = { toString: 'x' } as unknown as string; // as: nobody has looked at it yet
+    // Safe because the test needs an unvalidated value.
+    const name = { toString: 'x' } as unknown as string;
     const nameless = { ...deployment({}), metadata: { name } };
     expect(failureOf(() => new Script().apply('a', nameless)).message).toMatch(
       /^failed to create typed patch object \(\/; apps\/v1, Kind=Deployment\): \.metadata\.name: /,
@@ -175,7 +176,7 @@ describe('applying a configuration', () => {
     expect(error.message).toContain(
       '.spec.template.spec.containers: duplicate entries for key [name="a"]',
     );
-    // A Go struct has its required members in any case: one container without a name is the rules' matter.
+    // A missing name has Go's zero value, so one unnamed container is left to validation.
     new Script().apply('a', deployment(containers({ image: 'a' })));
     const nameless = failureOf(() =>
       new Script().apply('a', deployment(containers({ image: 'a' }, { image: 'b' }))),
@@ -183,7 +184,7 @@ describe('applying a configuration', () => {
     expect(nameless.message).toContain('duplicate entries for key [name=""]');
   });
 
-  it('does not claim what the endpoint ignores', () => {
+  it('does not take ownership of fields that the endpoint ignores', () => {
     const applied = { ...deployment({ replicas: 1 }), status: { replicas: 1 } };
     const script = new Script().apply('a', applied, { ignoreFields: ['status'] });
     expect(script.owners()).toEqual({ 'a Apply': ['.spec.replicas'] });
@@ -233,14 +234,14 @@ describe('applying a configuration', () => {
   });
 });
 
-describe('moving from client-side apply', () => {
+describe('migration from client-side apply', () => {
   const annotated = (data: Record<string, string>): KubeObject => {
     const object = configMap(data);
     const annotations = { [lastAppliedAnnotation]: `${JSON.stringify(object)}\n` };
     return { ...object, metadata: { ...object.metadata, annotations } };
   };
 
-  it('lets "kubectl" take over what the annotation lists, and keeps the annotation in step', () => {
+  it('lets "kubectl" take over the fields in the annotation, and updates the annotation', () => {
     const script = new Script()
       .create('kubectl-client-side-apply', annotated({ x: '1' }))
       .apply('kubectl', configMap({ x: '2' }));
@@ -253,8 +254,8 @@ describe('moving from client-side apply', () => {
   it.each([
     ['of another version', { apiVersion: 'v2' }],
     ['that does not fit the type', { data: 5 }],
-    ['that is no object', undefined],
-  ])('takes nothing over by an annotation %s', (_, change) => {
+    ['that is not an object', undefined],
+  ])('transfers no ownership from an annotation %s', (_, change) => {
     const object = annotated({ x: '1' });
     const text = JSON.stringify(
       change === undefined ? [] : { ...configMap({ x: '1' }), ...change },
@@ -264,7 +265,7 @@ describe('moving from client-side apply', () => {
     expect(failureOf(() => script.apply('kubectl', configMap({ x: '2' }))).code).toBe(409);
   });
 
-  it('gives other managers the conflict, and "kubectl" too for what changed since', () => {
+  it('still conflicts for other managers, and for "kubectl" on fields changed since', () => {
     const script = new Script().create('kubectl-client-side-apply', annotated({ x: '1' }));
     expect(failureOf(() => script.apply('other', configMap({ x: '2' }))).code).toBe(409);
     script.update('edit', (object) => Object.assign(object, { data: { x: '3' } }));

@@ -1,4 +1,4 @@
-// Which fields differ between two versions of an object: a line a case.
+// Tests which fields differ between two versions of an object.
 import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../../apiserver/apimachinery/kube-object.js';
 import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
@@ -11,7 +11,7 @@ import { pathsOf, type FieldSet } from '../../../../apiserver/patch/managed-fiel
 import { displayPath } from '../../../../apiserver/patch/managed-fields/path-element.js';
 import { customType, podType } from '../kubernetes-types.js';
 
-/** `+.f.x ~.f`: what was added, modified and removed. */
+/** Formats a comparison with `+` for added, `~` for modified and `-` for removed paths. */
 const told = ({ added, modified, removed }: Comparison): string =>
   [...signed('+', added), ...signed('~', modified), ...signed('-', removed)].join(' ');
 
@@ -43,7 +43,7 @@ function check(type: Type, cases: readonly Case[]): void {
   });
 }
 
-describe('a member of any shape', () => {
+describe('an untyped field', () => {
   check(anything, [
     [undefined, { x: 1 }, '+.f +.f.x'],
     [{ x: 1 }, undefined, '-.f -.f.x'],
@@ -74,7 +74,7 @@ describe('a set', () => {
   ]);
 });
 
-describe('a list with keys', () => {
+describe('an associative list', () => {
   const [one, two, three] = [1, 2, 3].map((v) => ({ k: 'A', v }));
   const all = (sign: string): string =>
     ['', '.k', '.v'].map((end) => `${sign}.f[k="A"]${end}`).join(' ');
@@ -93,7 +93,7 @@ describe('a list with keys', () => {
   ]);
 });
 
-describe('what a Go object has in any case', () => {
+describe('fields that Go always serializes', () => {
   it.each<[Json, string]>([
     [{ status: { phase: 'Running' } }, '+.status.phase'],
     [{ spec: {} }, ''],
@@ -102,13 +102,13 @@ describe('what a Go object has in any case', () => {
       { spec: { containers: [{ name: 'a' }] } },
       '+.spec.containers[name="a"] +.spec.containers[name="a"].name',
     ],
-  ])('%j is new: %s', (object, expected) => {
+  ])('%j adds: %s', (object, expected) => {
     expect(told(compareValues(podType, {}, object))).toBe(expected);
     expect(told(compareValues(podType, object, {}))).toBe(expected.replaceAll('+', '-'));
   });
 });
 
-it('compares two values as a member with a path of its own', () => {
+it('compares two values under a given path element', () => {
   expect(told(compareMember('f:it', anything, 1, 2))).toBe('~.it');
   expect(told(compareMember('f:it', anything, {}, { x: 1 }))).toBe('+.it.x');
 });

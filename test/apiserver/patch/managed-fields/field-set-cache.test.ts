@@ -1,8 +1,13 @@
-// The creator's fields are remembered by an object's shape: whatever was created before, they are the same.
+// Tests the cache of field sets for new objects, which is keyed by object shape. Results must not
+// depend on earlier objects.
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { parseJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { Json, JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type {
+  Json,
+  JsonObject,
+  KubeObject,
+} from '../../../../apiserver/apimachinery/kube-object.js';
 import type { Type } from '../../../../apiserver/apimachinery/compiled-type.js';
 import { fieldsOfNew } from '../../../../apiserver/patch/managed-fields/field-set-cache.js';
 import { newFields } from '../../../../apiserver/patch/managed-fields/new-fields.js';
@@ -25,7 +30,7 @@ const { any } = fc.letrec<{ any: Json }>((tie) => ({
   ),
 }));
 
-/** The same object with other scalars here and there. */
+/** Returns a value of the same shape with different scalars. */
 function varied(value: Json, next: () => Json): Json {
   if (Array.isArray(value)) return value.map((item) => varied(item, next));
   if (typeof value !== 'object' || value === null) return next();
@@ -39,7 +44,7 @@ const types: readonly (readonly [string, Type])[] = [
   ['a custom resource', customType({ type: 'object' })],
 ];
 
-it.each(types)('the fields of %s are those of its shape', (_, type) => {
+it.each(types)('the cached field set of %s equals the computed one', (_, type) => {
   const fieldsOf = (object: KubeObject): string =>
     JSON.stringify(atOnce(fieldsOfNew({ live: undefined, type, manager: '', now: '' }, object)));
   const expected = (object: JsonObject): string =>
@@ -52,8 +57,9 @@ it.each(types)('the fields of %s are those of its shape', (_, type) => {
       (spec, labels, pool) => {
         let at = 0;
         const next = (): Json => pool[at++ % pool.length] ?? null;
-        const object = { apiVersion: 'v1', kind: 'K', metadata: { labels }, spec } as KubeObject; // as: of any shape
-        const other = varied(object, next) as KubeObject; // as: the same
+        // Safe because the test covers arbitrary shapes.
+        const object = { apiVersion: 'v1', kind: 'K', metadata: { labels }, spec } as KubeObject;
+        const other = varied(object, next) as KubeObject; // Safe because the shape is unchanged.
         for (const one of [object, other, object]) expect(fieldsOf(one)).toBe(expected(one));
       },
     ),
@@ -61,7 +67,7 @@ it.each(types)('the fields of %s are those of its shape', (_, type) => {
   );
 });
 
-it('remembers nothing large that a client sent', async () => {
+it('does not retain large strings from a request', async () => {
   const fieldsOf = (metadata: JsonObject, spec: JsonObject): unknown =>
     atOnce(
       fieldsOfNew(
@@ -74,12 +80,13 @@ it('remembers nothing large that a client sent', async () => {
   const long = 'x'.repeat(100_000);
   expect(labelled(long)).not.toBe(labelled(long));
 
-  // The parser cuts a name out of the body's text, which must not stay for it.
+  // A parsed name is a slice of the request body, so caching it must not retain the body.
   await collectGarbage();
   const before = process.memoryUsage().heapUsed;
   for (let at = 0; at < 8; at++) {
     const body = `{${' '.repeat(4_000_000)}"containers":[{"name":"a-container-with-a-long-name-${at}"}]}`;
-    fieldsOf({}, parseJson(body, { onDuplicate: () => undefined }) as JsonObject); // as: it is one
+    // Safe because the body is a JSON object.
+    fieldsOf({}, parseJson(body, { onDuplicate: () => undefined }) as JsonObject);
   }
   await collectGarbage();
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(8_000_000);

@@ -16,7 +16,10 @@ import {
   type GrowingSet,
   type Path,
 } from '../../../../apiserver/patch/managed-fields/field-set.js';
-import { keyElement, valueElement } from '../../../../apiserver/patch/managed-fields/path-element.js';
+import {
+  keyElement,
+  valueElement,
+} from '../../../../apiserver/patch/managed-fields/path-element.js';
 import { readFieldSet, toFieldsV1 } from '../../../../apiserver/patch/managed-fields/fields-v1.js';
 
 const element = fc.oneof(
@@ -45,7 +48,7 @@ describe('a field set', () => {
     );
   });
 
-  it('survives the way to FieldsV1 and back', () => {
+  it('round-trips through FieldsV1', () => {
     fc.assert(
       fc.property(sets, (set) => {
         const wire = toFieldsV1(set);
@@ -70,7 +73,7 @@ describe('a field set', () => {
     );
   });
 
-  it('takes everything below along in a recursive difference, and keeps only that when restricted', () => {
+  it('includes descendants in recursiveDifference and restrict', () => {
     const set = setOfFields(['spec.a', 'spec.b.c', 'status.d']);
     expect(describeSet(recursiveDifference(set, setOfFields(['spec.b', 'status'])))).toBe(
       '.spec.a',
@@ -78,7 +81,7 @@ describe('a field set', () => {
     expect(describeSet(restrict(set, setOfFields(['status'])))).toBe('.status.d');
   });
 
-  it('writes elements in the order and spelling of the real server', () => {
+  it('serializes elements in the order and format of kube-apiserver', () => {
     const set = setOf([
       [valueElement('b')],
       [keyElement({ protocol: 'TCP', port: 443 })],
@@ -93,7 +96,7 @@ describe('a field set', () => {
     );
   });
 
-  it('reads what clients spelled differently, skips what it does not know, refuses the rest', () => {
+  it('normalizes keys, skips unknown element types and rejects malformed input', () => {
     const read = readFieldSet({ 'k:{ "b": 1, "a": 2 }': {}, 'x:future': {} });
     expect(describeSet(read)).toBe('[a=2,b=1]');
     for (const bad of [{ f: {} }, { 'k:nonsense': {} }, { 'i:x': {} }, { 'f:a': 'b' }, 'text'])

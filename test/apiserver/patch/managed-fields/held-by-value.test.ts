@@ -1,4 +1,5 @@
-// Structs that Go has there in any case belong to nobody: the answers of a real kube-apiserver.
+// Tests that non-pointer Go structs have no owner. The expected results are those of a real
+// kube-apiserver.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { testCluster } from '../../../../apiserver/testing/index.js';
 

@@ -1,5 +1,5 @@
-// Objects as large as a request may be. Work that grows with the square of their members would take these tests
-// minutes: they pass within a second or not at all.
+// Tests objects near the request size limit. Each test takes under a second, but would take minutes
+// if the work were quadratic in the number of fields.
 import { describe, expect, it } from '@jest/globals';
 import type {
   Json,
@@ -22,15 +22,15 @@ const count = 20_000;
 const members = (value: string, length = count): Record<string, string> =>
   Object.fromEntries(Array.from({ length }, (_, index) => [`key-${index}`, value]));
 
-/** `value` below `depth` members named `d`. */
+/** Nests `value` under `depth` fields named `d`. */
 function buried(value: Json, depth: number): JsonObject {
   let outer: JsonObject = { d: value };
   for (let level = 1; level < depth; level++) outer = { d: outer };
   return outer;
 }
 
-describe('the ownership of an object with 20,000 members', () => {
-  it('passes to whoever changes all of them', () => {
+describe('ownership of an object with 20,000 fields', () => {
+  it('moves to the manager that changes all of them', () => {
     const script = new Script()
       .create('a', configMap(members('1')))
       .update('b', (object) => Object.assign(object, { data: members('2') }));
@@ -38,7 +38,7 @@ describe('the ownership of an object with 20,000 members', () => {
     expect(script.owners()['b Update']).toHaveLength(count);
   });
 
-  it('costs no more for members that lie deep', () => {
+  it('costs no more for deeply nested fields', () => {
     const before = buried(members('1'), 900);
     const { modified } = compareValues(anything, before, buried(members('2'), 900));
     let node = modified;
@@ -46,7 +46,7 @@ describe('the ownership of an object with 20,000 members', () => {
     expect(childElements(node)).toHaveLength(count);
   });
 
-  it('is told in a thousand conflicts, and their number', () => {
+  it('reports the first 1,000 conflicts and the total count', () => {
     const script = new Script().create('a', configMap(members('1')));
     const error = failureOf(() => script.apply('b', configMap(members('2'))));
     expect(error.details?.causes).toHaveLength(1_000);
@@ -77,9 +77,9 @@ describe('the ownership of 30,000 new items', () => {
   const bare: KubeObject = { ...pod, metadata: { name: 'a', managedFields: [entry] } };
 
   it.each([
-    ['with the object', undefined],
-    ['in one that was there', bare],
-  ])('comes in many steps, in the order of the ports: %s', (_, live) => {
+    ['on create', undefined],
+    ['on update', bare],
+  ])('is computed incrementally and sorted by port: %s', (_, live) => {
     const updated: KubeObject = { ...structuredClone(live ?? pod), spec };
     const input = { live, updated, type: podType, manager: 'b', now: '' };
     const steps = recordUpdate(input);
@@ -101,7 +101,7 @@ describe('a comparison of long maps and lists', () => {
     spec: { containers: [{ name: 'a', ports: ports(from) }, odd] },
   });
 
-  it('in many steps finds what it finds at once', () => {
+  it('gives the same result incrementally as synchronously', () => {
     const before = pod(1, { name: 'b', resources: { limits: members('1', 2_000) } });
     const after = pod(500, { name: 'b', resources: { limits: members('2', 3_000) } });
     for (const [type, one, other] of [
@@ -122,7 +122,7 @@ describe('a comparison of long maps and lists', () => {
   });
 });
 
-it('a configuration with 20,000 members that do not fit is told a thousand of them', () => {
+it('reports the first 1,000 errors for a configuration with 20,000 undeclared fields', () => {
   const error = failureOf(() => new Script().apply('a', deployment(members('1'))));
   expect(error.message.split('\n')).toHaveLength(1_001);
   expect(error.message).toContain('.spec.key-0: field not declared in schema');
@@ -144,13 +144,13 @@ describe('an object with thousands of managers', () => {
       metadata.labels = { x: 'y' };
     });
 
-  it('keeps ten of those that updated it', () => {
+  it('keeps at most ten Update managers', () => {
     const owners = managed('Update').owners();
     expect(Object.keys(owners)).toHaveLength(10);
     expect(owners['ancient-changes Update']).toHaveLength(managersCount - 8);
   });
 
-  it('takes from each what is no longer there', () => {
+  it('removes deleted fields from every manager', () => {
     const script = managed('Apply').update('b', (object) => Object.assign(object, { data: {} }));
     expect(Object.keys(script.owners())).toEqual(['a Update']);
   });

@@ -1,9 +1,16 @@
-// The object that comes out of a server-side apply: what is merged in which order, and what goes.
+// Tests the object that results from server-side apply: merge order and pruning.
 import { describe, expect, it } from '@jest/globals';
-import type { Json, JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type {
+  Json,
+  JsonObject,
+  KubeObject,
+} from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
 import { anything, type Type } from '../../../../apiserver/apimachinery/compiled-type.js';
-import { mergeInSteps, mergeValues } from '../../../../apiserver/patch/managed-fields/merge-values.js';
+import {
+  mergeInSteps,
+  mergeValues,
+} from '../../../../apiserver/patch/managed-fields/merge-values.js';
 import { customType, podType } from '../kubernetes-types.js';
 import { Script } from '../script.js';
 
@@ -40,13 +47,13 @@ describe('a merged list', () => {
     expect(mergeValues(type, before, sent)).toEqual({ f: expected.split(' ') });
   });
 
-  it('keeps what cannot be told apart', () => {
+  it('keeps items that have no identity', () => {
     expect(mergeValues(type, { f: [{ x: 1 }, 'a'] }, { f: ['b', 'a'] })).toEqual({
       f: [{ x: 1 }, 'b', 'a'],
     });
   });
 
-  it('comes in many steps when it is long', () => {
+  it('is merged incrementally if it is long', () => {
     const ports = (name: string): JsonObject => ({
       spec: {
         containers: [
@@ -73,11 +80,11 @@ it.each<[Json, Json, Json]>([
   expect(mergeValues(anything, { f: live }, { f: applied })).toEqual({ f: expected });
 });
 
-describe('a configuration that lists less than the last one', () => {
+describe('a configuration that omits previously applied fields', () => {
   const pod = (spec: JsonObject | undefined, labels?: JsonObject): KubeObject => ({
     apiVersion: 'v1',
     kind: 'Pod',
-    // as: labels may be anything that a client sends
+    // Safe because a client can send any value as labels.
     metadata: { name: 'p', ...(labels === undefined ? {} : { labels }) } as KubeObject['metadata'],
     ...(spec === undefined ? {} : { spec }),
   });
@@ -87,37 +94,31 @@ describe('a configuration that lists less than the last one', () => {
     pod({ nodeName: 'n', ...(securityContext === undefined ? {} : { securityContext }) });
 
   it.each<[string, KubeObject, KubeObject | undefined, KubeObject, KubeObject]>([
-    ['a map with it', labelled({ x: '' }), undefined, labelled(), labelled()],
+    ['a map together with its last key', labelled({ x: '' }), undefined, labelled(), labelled()],
     [
-      'all members, the map stays where it is applied',
+      'all keys, but keeps a map that is still applied',
       labelled({ x: '' }),
       undefined,
       labelled({}),
       labelled({}),
     ],
+    ['only its own key', labelled({ x: '' }), labelled({ y: '' }), labelled(), labelled({ y: '' })],
     [
-      'its own member alone',
-      labelled({ x: '' }),
-      labelled({ y: '' }),
-      labelled(),
-      labelled({ y: '' }),
-    ],
-    [
-      'what somebody else applies, too: it stays',
+      'nothing that another manager also applies',
       labelled({ x: '', y: '' }),
       labelled({ x: '' }),
       labelled({ y: '' }),
       labelled({ x: '', y: '' }),
     ],
     [
-      'a struct with all its members',
+      'a struct with all its fields',
       secured({ runAsUser: 1, runAsGroup: 1 }),
       undefined,
       secured(),
       secured(),
     ],
     [
-      'a struct, but for what somebody else owns in it',
+      'a struct, except for fields of another manager',
       secured({ seLinuxOptions: { level: 'l', role: 'r' } }),
       secured({ seLinuxOptions: { user: 'u' } }),
       secured(),
@@ -130,7 +131,7 @@ describe('a configuration that lists less than the last one', () => {
       contained({ name: 'm', ports: [] }),
       contained({ name: 'm' }),
     ],
-  ])('takes away %s', (_, first, others, second, expected) => {
+  ])('prunes %s', (_, first, others, second, expected) => {
     const script = new Script().apply('a', first);
     if (others !== undefined) script.apply('b', others);
     const { metadata, ...rest } = script.apply('a', second).live ?? first;
@@ -138,7 +139,7 @@ describe('a configuration that lists less than the last one', () => {
     expect({ ...rest, metadata }).toEqual(expected);
   });
 
-  it('takes away a container, though somebody else has changed a field of it', () => {
+  it('prunes a container even if another manager changed one of its fields', () => {
     const script = new Script()
       .apply('a', contained({ name: 'm' }, { name: 's', image: '1' }))
       .update('b', (object) =>
@@ -149,7 +150,7 @@ describe('a configuration that lists less than the last one', () => {
   });
 });
 
-it('an apply leaves a list alone whose items cannot be told apart', () => {
+it('apply leaves a list unchanged if its items have no identity', () => {
   const items: SchemaNode = { type: 'object', properties: { q: { type: 'integer' } } };
   const type = specType({
     set: { type: 'array', items, 'x-kubernetes-list-type': 'set' },
@@ -160,14 +161,14 @@ it('an apply leaves a list alone whose items cannot be told apart', () => {
   expect(script.apply('b', custom({ size: 1 }), { type }).spec).toEqual({ set, size: 1 });
 });
 
-it('an empty list that nobody can own stays where it is all there is', () => {
+it('apply keeps an unowned empty list that is the only field', () => {
   const items: SchemaNode = { type: 'string' };
   const type = specType({ set: { type: 'array', items, 'x-kubernetes-list-type': 'set' } });
   const script = new Script().apply('a', custom({}), { type });
   expect(script.apply('a', custom({ set: [] }), { type }).spec).toEqual({ set: [] });
 });
 
-it('applies and takes away what lies 900 levels deep', () => {
+it('applies and prunes fields nested 900 levels deep', () => {
   const buried = (value: JsonObject): KubeObject => {
     let outer = value;
     for (let level = 0; level < 900; level++) outer = { d: outer };

@@ -59,7 +59,7 @@ describe('the fields of a new object', () => {
   ];
 
   for (const [kind, type] of kinds)
-    it(`are those a comparison with nothing finds, in the order of the wire, for ${kind}`, () => {
+    it(`equal the diff against an empty object, in wire order, for ${kind}`, () => {
       fc.assert(
         fc.property(objects, (object) => {
           const { added, modified } = compareValues(type, {}, object);

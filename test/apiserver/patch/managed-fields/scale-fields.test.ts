@@ -10,7 +10,7 @@ const parentEntries = (): ReturnType<typeof scaleManagedFields> =>
   new Script().create('a', deployment({ replicas: 1, paused: true })).live?.metadata.managedFields;
 
 describe('ownership across /scale', () => {
-  it('shows who owns the replicas, as fields of the Scale', () => {
+  it('maps the owners of replicas to fields of the Scale', () => {
     expect(scaleManagedFields(parentEntries(), replicasPath)).toEqual([
       {
         manager: 'a',
@@ -24,7 +24,7 @@ describe('ownership across /scale', () => {
     expect(scaleManagedFields(parentEntries(), 'spec.paused.not')).toBeUndefined();
   });
 
-  it('moves the replicas to whoever scaled, at no known time, and nothing else', () => {
+  it('transfers only replicas to the manager that scaled, without a timestamp', () => {
     const scaler = {
       manager: 'hpa',
       operation: 'Apply' as const,
@@ -44,7 +44,7 @@ describe('ownership across /scale', () => {
     ]);
   });
 
-  it('gives everything back when the Scale was not changed', () => {
+  it("restores the parent's entries if the Scale is unchanged", () => {
     const parent = parentEntries();
     const scale = scaleManagedFields(parent, replicasPath);
     expect(parentManagedFields(parent, scale, { replicasPath, apiVersion: 'apps/v1' })).toEqual(

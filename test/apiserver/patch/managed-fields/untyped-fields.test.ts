@@ -1,4 +1,4 @@
-// Fields whose type says nothing, or little, about what is in them: whatever JSON they hold can be applied.
+// Tests that any JSON can be applied to untyped or loosely typed fields.
 import { describe, expect, it } from '@jest/globals';
 import type { Json, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../apiserver/apimachinery/schema-node.js';
@@ -17,10 +17,10 @@ const schemas: readonly [string, SchemaNode][] = [
   ['no schema at all', {}],
   ['a root that preserves unknown fields', keeping],
   ['a spec that preserves them', { type: 'object', properties: { spec: keeping } }],
-  ['a spec without members', { type: 'object', properties: { spec: { type: 'object' } } }],
+  ['a spec without properties', { type: 'object', properties: { spec: { type: 'object' } } }],
 ];
 
-describe('a list of objects where the schema does not tell their type', () => {
+describe('an untyped list of objects', () => {
   for (const [what, schema] of schemas)
     it(`can be applied and applied again: ${what}`, () => {
       const script = new Script()
@@ -30,7 +30,7 @@ describe('a list of objects where the schema does not tell their type', () => {
       expect(script.owners()['a Apply']?.at(-1)).toBe('.spec.peers');
     });
 
-  it('can be the default, the enum or the example of a definition', () => {
+  it('can be the default, enum or example in a CRD schema', () => {
     const route: Json = {
       type: 'array',
       default: [{ to: 'x' }],
@@ -51,7 +51,7 @@ describe('a list of objects where the schema does not tell their type', () => {
   });
 });
 
-it('a resource inside a custom resource has a kind and metadata without saying so', () => {
+it('an embedded resource implicitly has apiVersion, kind and metadata', () => {
   const template: SchemaNode = {
     type: 'object',
     'x-kubernetes-embedded-resource': true,
@@ -67,7 +67,7 @@ it('a resource inside a custom resource has a kind and metadata without saying s
   expect(script.owners()['a Apply']).toContain('.spec.template.metadata.labels.a');
 });
 
-it('the data of a revision is owned as a whole', () => {
+it('the data of a ControllerRevision is owned atomically', () => {
   const revision = (data: Json): KubeObject => ({
     apiVersion: 'apps/v1',
     kind: 'ControllerRevision',

@@ -6,8 +6,8 @@ import { keepTimesWhenUnchanged } from '../../../../apiserver/patch/managed-fiel
 import { customType } from '../kubernetes-types.js';
 import { configMap, containers, deployment, failureOf, Script } from '../script.js';
 
-describe('every other write', () => {
-  it('owns what a create sets, structs held by value excepted', () => {
+describe('a write other than apply', () => {
+  it('owns the fields that a create sets, except non-pointer structs', () => {
     const strategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1 } };
     const script = new Script().create('kubectl-create', deployment({ replicas: 1, strategy }));
     expect(script.live?.metadata.managedFields?.[0]?.fieldsV1).toEqual({
@@ -18,7 +18,7 @@ describe('every other write', () => {
     });
   });
 
-  it('owns what a pointer holds: resources of a Pod, not those of its containers', () => {
+  it('owns pointer structs: the resources of a Pod, but not those of its containers', () => {
     const resources = { limits: { cpu: '1' } };
     const template = { spec: { containers: [{ name: 'a', resources }], resources } };
     const script = new Script().create('a', deployment({ template }));
@@ -46,7 +46,7 @@ describe('every other write', () => {
     ]);
   });
 
-  it('drops what is gone from every owner, and owners that have nothing left', () => {
+  it('removes deleted fields from every manager, and drops empty managers', () => {
     const script = new Script()
       .create('a', configMap({}, { l: '1' }))
       .update('b', (object) => Object.assign(object, { data: { x: '1' } }))
@@ -94,7 +94,7 @@ describe('every other write', () => {
     expect(Object.keys(script.update('b', rename).owners())).toEqual(['renamed Update']);
   });
 
-  it('ignores managedFields it cannot read', () => {
+  it('ignores malformed managedFields', () => {
     const script = new Script().create('a', configMap({ x: '1' })).update('b', (object) => {
       object.metadata.managedFields = [{ manager: 'broken', operation: 'Update' }];
     });
@@ -105,7 +105,7 @@ describe('every other write', () => {
     const script = new Script().create('m0', configMap({ k0: '1' }));
     for (let at = 1; at <= 12; at++)
       script.update(`m${at}`, (object) =>
-        // As created: an object.
+        // Safe because data was created as an object.
         Object.assign(object, { data: { ...(object['data'] as JsonObject), [`k${at}`]: '1' } }),
       );
     const owners = script.owners();
@@ -130,7 +130,7 @@ describe('every other write', () => {
     expect(script.owners()['b Update']).toEqual(['.spec.template.spec.containers[name="b"].image']);
   });
 
-  it('tells a write that differs in times only', () => {
+  it('detects a write that differs only in timestamps', () => {
     const { live } = new Script().create('a', configMap({ x: '1' }));
     if (live === undefined) throw new Error('not created');
     const updated = structuredClone(live);
@@ -165,7 +165,7 @@ describe('a custom resource', () => {
     ...more,
   });
 
-  it('is owned by its schema, its metadata as everywhere', () => {
+  it('tracks ownership by its schema, and metadata as for built-in types', () => {
     const spec = { free: { a: { b: [1] } }, list: ['x'], size: '1' };
     const script = new Script().apply('a', widget(spec), { type });
     expect(script.owners()).toEqual({
@@ -179,7 +179,7 @@ describe('a custom resource', () => {
     });
   });
 
-  it('owns the structs a create brings, which no Go type holds by value', () => {
+  it('owns the structs set on create, since it has no non-pointer Go structs', () => {
     const script = new Script().create('a', widget({ size: 1 }), { type });
     expect(script.owners()['a Update']).toContain('.spec');
   });

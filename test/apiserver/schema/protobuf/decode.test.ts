@@ -54,7 +54,7 @@ const refusal = (bytes: Uint8Array): unknown => {
 };
 
 describe('a protobuf body', () => {
-  it('is the JSON the same client would have sent: what Go leaves at zero is absent', () => {
+  it('decodes to the equivalent JSON, omitting Go zero values', () => {
     const metadata: Field[] = [
       [1, 'a'],
       [2, ''],
@@ -114,7 +114,7 @@ describe('a protobuf body', () => {
     expect(scale['spec']).toEqual({ replicas: 0 });
   });
 
-  it('has the JSON names of a schema, and the bounds that are zero', () => {
+  it('uses JSON field names for a CRD schema and keeps zero bounds', () => {
     const schema: Field[] = [
       [3, '#/definitions/x'],
       [13, 0],
@@ -147,7 +147,7 @@ describe('a protobuf body', () => {
     });
   });
 
-  it('has embedded structs in their place: a volume source, a probe handler', () => {
+  it('inlines embedded structs such as volume sources and probe handlers', () => {
     const volume: Field[] = [
       [1, 'data'],
       [2, [[2, []]]],
@@ -216,7 +216,7 @@ describe('a protobuf body', () => {
     });
   });
 
-  it('has times, numbers beyond 2^53 and negative ones in their JSON forms', () => {
+  it('converts times, integers beyond 2^53 and negative integers', () => {
     const seconds = BigInt(Date.parse('2026-03-04T05:06:07Z') / 1000);
     const lease = decoder.decode(
       body('coordination.k8s.io/v1', 'Lease', [
@@ -253,7 +253,7 @@ describe('a protobuf body', () => {
     expect(pod['spec']).toEqual({ priority: -5, activeDeadlineSeconds: 9007199254740993n });
   });
 
-  it('keeps a byte order mark, which belongs to the text', () => {
+  it('keeps a byte order mark in a string', () => {
     const entry: Field = [
       2,
       [
@@ -266,7 +266,7 @@ describe('a protobuf body', () => {
     });
   });
 
-  it('may be an eviction of the older version, which is still taken', () => {
+  it('may be a policy/v1beta1 Eviction', () => {
     const sent = body('policy/v1beta1', 'Eviction', [[1, [[1, 'web']]]]);
     expect(decoder.decode(sent)).toMatchObject({
       apiVersion: 'policy/v1beta1',
@@ -275,7 +275,7 @@ describe('a protobuf body', () => {
     });
   });
 
-  it('may be options, which travel under the version of what they are for', () => {
+  it('may be DeleteOptions under the API version of the target resource', () => {
     expect(decoder.decode(body('policy/v1', 'DeleteOptions', [[1, 0]]))).toEqual({
       apiVersion: 'policy/v1',
       kind: 'DeleteOptions',
@@ -283,7 +283,7 @@ describe('a protobuf body', () => {
     });
   });
 
-  it('of a kind without protobuf, without the prefix or cut short is a 400', () => {
+  it('returns 400 for an unsupported kind, a missing prefix or truncation', () => {
     for (const bytes of [
       body('example.com/v1', 'Widget', []),
       Buffer.from('{"kind":"Pod"}'),
@@ -295,7 +295,7 @@ describe('a protobuf body', () => {
     }
   });
 
-  it('of any bytes is an object or a 400', () => {
+  it('of arbitrary bytes decodes or returns 400', () => {
     const kinds = fc.constantFrom('Pod', 'Service', 'ConfigMap', 'Node');
     fc.assert(
       fc.property(kinds, fc.uint8Array({ maxLength: 200 }), (kind, bytes) => {
@@ -319,7 +319,7 @@ describe('a protobuf body', () => {
     );
   });
 
-  it('that nests without end is refused', () => {
+  it('with very deep nesting decodes or returns 400', () => {
     let schema: Uint8Array = encode([[1, 'x']]);
     for (let i = 0; i < 500; i++) schema = encode([[2, schema]]);
     const crd = body('apiextensions.k8s.io/v1', 'CustomResourceDefinition', [[2, schema]]);

@@ -1,4 +1,4 @@
-// Objects in protobuf: what the encoder writes, the decoder reads back.
+// Tests that objects round-trip through the protobuf encoder and decoder.
 import { describe, expect, it } from '@jest/globals';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
@@ -36,7 +36,7 @@ function thereAndBack(object: JsonObject): JsonObject {
   return decoder.decode(bodyOf(encoded));
 }
 
-/** Definitions that are no plain schema, and what may stand for them. */
+/** Sample values for types that have custom serialization. */
 const values: Readonly<Record<string, readonly Json[]>> = {
   Quantity: ['100m', '0'],
   Time: ['2026-03-04T05:06:07Z', '1970-01-01T00:00:00Z', '1969-12-31T23:59:59Z'],
@@ -50,7 +50,7 @@ const values: Readonly<Record<string, readonly Json[]>> = {
   JSONSchemaPropsOrStringArray: [{ type: 'string' }, ['a', 'b']],
 };
 
-/** Makes a value with every field of a schema set, each time with other ones. */
+/** Generates a value with every field of a schema set, varying the values between calls. */
 class Filler {
   #count = 0;
   readonly #within: string[] = [];
@@ -61,7 +61,7 @@ class Filler {
     const own = values[name.slice(name.lastIndexOf('.') + 1)];
     this.#count += 1;
     if (own !== undefined) return own[this.#count % own.length] ?? null;
-    // Schemas hold schemas.
+    // Limit recursion, because JSONSchemaProps contains itself.
     if (this.#within.filter((outer) => outer === name).length > 1) return {};
     this.#within.push(name);
     const value = this.#plain(kubernetesTypes.get(name));
@@ -84,7 +84,7 @@ class Filler {
       case 'object': {
         if (typeof additionalProperties === 'object')
           return { b: this.fill(additionalProperties), a: this.fill(additionalProperties) };
-        // A kind within another one has no kind and apiVersion in protobuf.
+        // A nested kind has no kind or apiVersion in protobuf.
         const isKind = node['x-kubernetes-group-version-kind'] !== undefined;
         const members = Object.entries(properties ?? {}).filter(
           ([key]) => !isKind || (key !== 'kind' && key !== 'apiVersion'),
@@ -105,10 +105,11 @@ const served = builtInResources(kinds).flatMap(({ group, version, kind, schema, 
 ]);
 
 describe('an object with every field of its schema set', () => {
-  it('comes back from protobuf as it was, whatever its kind', () => {
+  it('round-trips through protobuf for every served kind', () => {
     const broken = served.filter(({ group, version, kind, schema }) => {
       const object = {
-        ...(new Filler().fill({ $ref: schema ?? '' }) as JsonObject), // as: a kind's schema is an object's
+        // Safe because the schema of a kind describes an object.
+        ...(new Filler().fill({ $ref: schema ?? '' }) as JsonObject),
         apiVersion: apiVersionOf(group, version),
         kind,
       };
@@ -135,12 +136,12 @@ describe('an object in protobuf', () => {
     expect(thereAndBack(config)).toEqual({ apiVersion: 'v1', kind: 'ConfigMap', data: { a: '' } });
   });
 
-  it('is without what the table does not know', () => {
+  it('omits unknown fields', () => {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', colour: 'red' }, mood: 1 };
     expect(thereAndBack(pod)).toEqual({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } });
   });
 
-  it('is not to be had of a custom resource', () => {
+  it('is unavailable for a custom resource', () => {
     expect(encodeObject({ apiVersion: 'example.com/v1', kind: 'Widget' })).toBeUndefined();
   });
 

@@ -13,7 +13,7 @@ describe('BackwardsWriter', () => {
     expect(hex(writer)).toBe('120774657374696e67' + '1a03089601');
   });
 
-  it('leaves out false and empty text', () => {
+  it('omits false and empty strings', () => {
     const writer = new BackwardsWriter(8);
     writer.flag(2, false);
     writer.text(1, '');

@@ -1,4 +1,5 @@
-// Users' regular expressions: Go's syntax and words, linear time, bounded memory.
+// Tests user-supplied regular expressions: Go's syntax and error messages, linear time and bounded
+// memory.
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { RE2JS } from 're2js';
@@ -38,7 +39,7 @@ describe("Go's regular expressions", () => {
     expect(goPattern(pattern).matches(text)).toBe(false);
   });
 
-  // What Go 1.26's regexp.Compile says.
+  // The expected messages are those of regexp.Compile in Go 1.26.
   it.each([
     ['(?!a)', 'invalid or unsupported Perl syntax: `(?!`'],
     ['(a)\\1', 'invalid escape sequence: `\\1`'],
@@ -50,11 +51,11 @@ describe("Go's regular expressions", () => {
     ['a{1001}', 'invalid repeat count: `{1001}`'],
     ['(a{50}){50}', 'invalid repeat count: `{50}`'],
     ['a\\', 'trailing backslash at end of expression: ``'],
-  ])('%s is none', (pattern, why) => {
+  ])('reject %s', (pattern, why) => {
     expect(() => goPattern(pattern)).toThrow(new PatternError(`error parsing regexp: ${why}`));
   });
 
-  it('are matched as their own package matches them', () => {
+  it('match the same strings as RE2JS', () => {
     const atoms = ['a', 'b', '.', '[ab]', '\\b', '^', '$', '\\B', '(?m:^)', '(?m:$)', '\n', 'é'];
     const part = fc.tuple(
       fc.constantFrom(...atoms),
@@ -77,19 +78,19 @@ describe("Go's regular expressions", () => {
 });
 
 describe('a hostile pattern', () => {
-  it('takes steps by the length of the text, not by their power', () => {
+  it('takes steps linear, not exponential, in the input length', () => {
     const steps = new MatchSteps();
     const before = steps.left;
     expect(goPattern('^(([a-z0-9]+)-?)+$').matches(`${'a'.repeat(10_000)}!`, steps)).toBe(false);
     expect(before - steps.left).toBeLessThan(50_000);
   });
 
-  it('that looks at a thousand places for each character ends when its steps are used up', () => {
+  it('with 1,000 active states per character stops when its step budget is exhausted', () => {
     const text = 'abbab'.repeat(200_000);
     expect(goPattern('(a|b)*a(a|b){900}c').matches(text)).toBeUndefined();
   });
 
-  it('is refused before it is compiled when its repetitions make it huge', () => {
+  it('is rejected before compilation if its repetitions make it too large', () => {
     const large = 'x{1000}'.repeat(1_000);
     expect(patternSize(large)).toBe(1_000_000);
     expect(() => goPattern(large)).toThrow(/^error parsing regexp: expression too large: /);
@@ -111,7 +112,7 @@ describe('a hostile pattern', () => {
 });
 
 describe('compiled patterns', () => {
-  it('are kept up to a number of bytes; those used last stay', () => {
+  it('are held in an LRU cache with a byte limit', () => {
     const cache = new PatternCache(3_000_000);
     const kept = cache.get('kept');
     for (let index = 0; index < 500; index++) {

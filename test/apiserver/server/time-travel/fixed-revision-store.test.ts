@@ -25,8 +25,8 @@ beforeEach(async () => {
 });
 afterEach(() => store.close());
 
-describe('a store at one revision', () => {
-  it('is read as it was', async () => {
+describe('a fixed-revision store', () => {
+  it('returns the values at its revision', async () => {
     const { kvs, revision } = await past.range({ key });
     expect(kvs.map(({ value }) => new TextDecoder().decode(value))).toEqual(['two']);
     expect(revision).toBe(past.currentRevision);
@@ -42,7 +42,7 @@ describe('a store at one revision', () => {
     await expect(write).rejects.toMatchObject({ code: 'permission-denied' });
   });
 
-  it('tells a watch what had happened by then, and nothing after', async () => {
+  it('sends a watch the events up to its revision and no later ones', async () => {
     const stop = new AbortController();
     const batches: WatchBatch[] = [];
     for await (const batch of past.watch({ key, startRevision: 1, progress: true }, stop.signal)) {

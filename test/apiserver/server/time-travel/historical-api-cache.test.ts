@@ -1,4 +1,4 @@
-// How many moments of the past are open, whoever asks for how many.
+// Tests the limits on how many historical revisions are open at a time.
 import { EventEmitter } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -10,7 +10,7 @@ import { SteppedClock } from '../../../support/stepped-clock.js';
 
 const reply: Reply = { type: 'bytes', code: 200, contentType: '', body: new Uint8Array() };
 
-/** As node's, as far as a Call looks. */
+/** The minimal subset of ServerResponse that these tests need. */
 class Answer extends EventEmitter {
   readonly destroyed = false;
 }
@@ -18,9 +18,9 @@ class Answer extends EventEmitter {
 let store: KeyValueStore;
 let clock: SteppedClock;
 let past: Past;
-/** Revisions whose API is open. */
+/** The revisions whose API is open. */
 let open: Set<number>;
-/** What `open` waits for. */
+/** Opening a revision blocks on this promise. */
 let opening: Promise<void>;
 
 const begin = (
@@ -28,8 +28,10 @@ const begin = (
   groups: readonly string[] = [],
 ): { replied: Promise<Reply>; end: () => void } => {
   const answer = new Answer();
-  const request = { url: '/', headers: {} } as unknown as IncomingMessage; // as: all that is asked of it
-  const call = new Call(request, answer as unknown as ServerResponse, clock); // as: likewise
+  // Safe because no other fields are read.
+  const request = { url: '/', headers: {} } as unknown as IncomingMessage;
+  // Safe because no other members are used.
+  const call = new Call(request, answer as unknown as ServerResponse, clock);
   call.user = { ...call.user, groups };
   return { replied: past.handle(call, revision), end: () => answer.emit('close') };
 };
@@ -60,13 +62,13 @@ beforeEach(async () => {
 });
 afterEach(() => store.close());
 
-describe('the past', () => {
-  it('keeps the three moments that were used last', async () => {
+describe('the historical API cache', () => {
+  it('keeps the three most recently used revisions', async () => {
     for (const revision of [2, 3, 4, 2, 5]) await ask(revision);
     expect([...open].sort()).toEqual([2, 4, 5]);
   });
 
-  it('forgets what nobody has used for five minutes', async () => {
+  it('evicts a revision that is unused for five minutes', async () => {
     await ask(2);
     clock.advance(4 * 60_000);
     await ask(3);
@@ -74,7 +76,7 @@ describe('the past', () => {
     expect([...open]).toEqual([3]);
   });
 
-  it('keeps what is watched, however long', async () => {
+  it('keeps a revision that has an open watch', async () => {
     const { replied } = begin(2);
     await replied;
     clock.advance(3_600_000);
@@ -82,7 +84,7 @@ describe('the past', () => {
     expect([...open].sort()).toEqual([2, 4, 5]);
   });
 
-  it('refuses who asks for more at once than it opens at a time', async () => {
+  it('returns 429 when too many revisions are being opened', async () => {
     let go = (): void => undefined;
     opening = new Promise((resolve) => (go = resolve));
     const calls = [2, 3, 4, 5].map((revision) => begin(revision).replied);
@@ -93,7 +95,7 @@ describe('the past', () => {
     expect(states).toEqual(['fulfilled', 'fulfilled', 'rejected', 'rejected']);
   });
 
-  it('opens the next one after a rest, unless an administrator asks', async () => {
+  it('requires a pause between opening revisions, except for administrators', async () => {
     let go = (): void => undefined;
     opening = new Promise((resolve) => (go = resolve));
     const { replied } = begin(2);
@@ -108,7 +110,7 @@ describe('the past', () => {
     await ask(3);
   });
 
-  it('holds no more than six, though their clients read for ever', async () => {
+  it('keeps at most six revisions open even if their clients never finish', async () => {
     const states: string[] = [];
     for (let revision = 2; revision <= 10; revision++) {
       const [state] = await Promise.allSettled([begin(revision).replied]);
@@ -118,7 +120,7 @@ describe('the past', () => {
     expect(states).toEqual([...Array<string>(6).fill(served), ...Array<string>(3).fill(refused)]);
   });
 
-  it('says what there is in place of a revision that is not', async () => {
+  it('names the available range for a compacted or future revision', async () => {
     await store.compact(10);
     await expect(ask(9)).rejects.toMatchObject({
       code: 410,

@@ -1,4 +1,4 @@
-// Values against a definition's schema: kube-openapi's rules and words.
+// Tests validation of values against a CRD schema, with the rules and messages of kube-openapi.
 import { describe, expect, it } from '@jest/globals';
 import type { Json } from '../../../../../apiserver/apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../../../apiserver/apimachinery/schema-node.js';
@@ -79,7 +79,7 @@ describe('a value', () => {
       ],
     ],
     [
-      // Of two branches that fail the one that says more of the value tells its fault.
+      // If both branches fail, the errors come from the one that matches more of the value.
       { kind: 'IP', at: '1.2.3.4:80' },
       {
         type: 'object',
@@ -113,11 +113,11 @@ describe('a value', () => {
       { type: 'object', not: {} },
       ['<nil>: Invalid value: "": "a" must not validate the schema (not)'],
     ],
-  ])('%j by %j', (value, node, said) => {
+  ])('%j fails against %j', (value, node, said) => {
     expect(problems(value, node)).toEqual(said);
   });
 
-  it('fits when it should', () => {
+  it('passes if it conforms to the schema', () => {
     expect(isFine(null, { type: 'string', nullable: true })).toBe(true);
     expect(isFine(2n ** 60n, { type: 'integer', maximum: 2 ** 62 })).toBe(true);
     expect(isFine(3, { type: 'number' })).toBe(true);
@@ -127,7 +127,7 @@ describe('a value', () => {
   });
 });
 
-describe('what was there before its schema became stricter', () => {
+describe('validation ratcheting', () => {
   const id: SchemaNode = { type: 'integer' };
   const one: SchemaNode = { type: 'object', properties: { id, text: { type: 'string' } } };
   const items = [
@@ -141,7 +141,7 @@ describe('what was there before its schema became stricter', () => {
   };
   const keyed = { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['id'] } as const;
 
-  it('may stay, and change its order where that says nothing', () => {
+  it('accepts an unchanged list, and a reordered list of type map', () => {
     const reordered = items.toReversed();
     expect(found(items, items, { maxItems: 1 })).toEqual([]);
     expect(found(reordered, items, { maxItems: 1 })).toEqual(['a']);
@@ -150,13 +150,13 @@ describe('what was there before its schema became stricter', () => {
     expect(found([{ id: 3 }, first!], items, { ...keyed, maxItems: 1 })).toEqual(['a']);
   });
 
-  it('may repeat items if it did so before', () => {
+  it('accepts duplicate items if the old list had duplicates', () => {
     const [first] = items;
     expect(found([first!, first!], items, keyed)).toEqual(['a[1]']);
     expect(found([first!, first!, first!], [first!, first!], keyed)).toEqual([]);
   });
 
-  it('is not looked at anew for each value around what has changed', () => {
+  it('does not compare the old value again for each ancestor of a change', () => {
     const depth = 20;
     let timesRead = 0;
     const old = {
@@ -178,7 +178,7 @@ describe('what was there before its schema became stricter', () => {
     expect(timesRead).toBeLessThan(depth + 5);
   });
 
-  it('has no claim to the version that it was read in', () => {
+  it('does not apply to apiVersion', () => {
     const schema: SchemaNode = { type: 'object', properties: { apiVersion: { enum: ['a/v1'] } } };
     const object = { apiVersion: 'a/v2', metadata: {} };
     const old = { ...object, metadata: { resourceVersion: '7' } };
@@ -191,10 +191,10 @@ describe('a schema with thousands of branches', () => {
   const members = Object.fromEntries(numbers.map((number) => [`m${number}`, number]));
 
   it.each<[string, Json, SchemaNode]>([
-    ['the members of an object', members, { minProperties: 1 }],
+    ['the fields of an object', members, { minProperties: 1 }],
     ['the items of a list', numbers, { items: { minimum: 0 } }],
-    ['the characters of a text', 'x'.repeat(100_000), { format: 'byte' }],
-  ])('looks at %s so often only', (_, value, branch) => {
+    ['the characters of a string', 'x'.repeat(100_000), { format: 'byte' }],
+  ])('has a cost limit for visiting %s', (_, value, branch) => {
     const some: SchemaNode = { allOf: Array.from({ length: 5 }, () => branch) };
     const many: SchemaNode = { allOf: Array.from({ length: 10_000 }, () => branch) };
     expect(checkValue(value, some)).toEqual([]);
@@ -203,13 +203,13 @@ describe('a schema with thousands of branches', () => {
     ]);
   });
 
-  it('is no matter for a list of 20,000 addresses of either family', () => {
+  it('leaves enough budget for a list of 20,000 IPv4 or IPv6 addresses', () => {
     const addresses = numbers.flatMap((n) => [`10.1.${n >> 8}.${n & 255}`, `fd00::${n}`]);
     const items: SchemaNode = { type: 'string', anyOf: [{ format: 'ipv4' }, { format: 'ipv6' }] };
     expect(checkValue([...addresses, ...addresses], { type: 'array', items })).toEqual([]);
   });
 
-  it('has as much time for all of its defaults as for one', () => {
+  it('shares one cost budget among all of its defaults', () => {
     const allOf = Array.from({ length: 100 }, (): SchemaNode => ({ format: 'uri' }));
     const node: SchemaNode = { type: 'string', default: 'a:'.padEnd(1_000, 'a'), allOf };
     const properties = Object.fromEntries(numbers.map((number) => [`p${number}`, node]));
@@ -220,12 +220,12 @@ describe('a schema with thousands of branches', () => {
     ]);
   });
 
-  it('reads no more of an object than the choices it has', () => {
+  it('compares an object with an enum without reading all of its fields', () => {
     let timesRead = 0;
     const spied = new Proxy(members, {
       get: (target, name) => {
         timesRead++;
-        return Reflect.get(target, name) as unknown; // as: declared as `any`
+        return Reflect.get(target, name) as unknown; // Safe because Reflect.get returns `any`.
       },
     });
     expect(enumOf({ enum: [{ m0: 0 }] })?.has(spied)).toBe(false);
@@ -240,7 +240,7 @@ describe('an embedded resource', () => {
       ({ field, message }) => `${field}: ${message}`,
     );
 
-  it('says what it is and has proper metadata', () => {
+  it('requires apiVersion, kind and valid metadata', () => {
     expect(found({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } })).toEqual([]);
     expect(found({ kind: '' })).toEqual([
       't.apiVersion: Required value',
@@ -275,11 +275,11 @@ describe('a format', () => {
     ['ssn', '111-11-1111', '11-111'],
     ['bsonobjectid', '507f1f77bcf86cd799439011', 'x'],
     ['k8s-short-name', 'a-b', 'a.b'],
-  ])('%s takes %s and refuses %s', (name, good, bad) => {
+  ])('%s accepts %s and rejects %s', (name, good, bad) => {
     expect([formatCheck(name)?.(good), formatCheck(name)?.(bad)]).toEqual([true, false]);
   });
 
-  it('nobody knows is not checked', () => {
+  it('is not checked if it is unknown', () => {
     expect(formatCheck('toString')).toBeUndefined();
   });
 });
