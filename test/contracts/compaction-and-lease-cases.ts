@@ -1,4 +1,5 @@
-// Compaction and leases, as etcd has them. Numbers are etcd issues whose bug the case would catch.
+// Contract cases for compaction and leases. Numbers in titles are etcd issues that the case
+// detects.
 import { expect } from '@jest/globals';
 import { StoreError, type KeyValueStore } from '../../store/index.js';
 import {
@@ -26,7 +27,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect(await codeOf(store().compact(0))).toBe('compacted');
   });
 
-  it('refuses to compact what is compacted, and the future', async () => {
+  it('rejects compaction at a compacted or future revision', async () => {
     for (let i = 0; i < 4; i++) await put(store(), 'a', `${i}`);
     expect(await codeOf(store().compact(6))).toBe('future-revision');
     await store().compact(4);
@@ -35,7 +36,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect(await store().status()).toMatchObject({ revision: 5, compactRevision: 4 });
   });
 
-  it('reads at the compacted revision and above, and refuses below', async () => {
+  it('reads at or above the compaction revision and rejects reads below it', async () => {
     for (let i = 2; i < 6; i++) await put(store(), 'a', `${i}`);
     await store().compact(4);
     expect(text((await get(store(), 'a', { revision: 4 }))!.value)).toBe('4');
@@ -56,7 +57,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect((await store().status()).revision).toBe(5);
   });
 
-  it('keeps what lives, whatever was deleted around it', async () => {
+  it('keeps live keys and drops deleted ones on compaction', async () => {
     await put(store(), 'old', '1');
     await put(store(), 'gone', '1');
     await put(store(), 'back', '1');
@@ -70,7 +71,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect(await get(store(), 'gone')).toMatchObject({ version: 1, createRevision: now + 1 });
   });
 
-  it('lets a watch start at the compacted revision, a delete there included (#18089, #19179)', async () => {
+  it('delivers a delete at the compaction revision to a watch that starts there (#18089, #19179)', async () => {
     await put(store(), 'a', '1');
     const deleted = await write(store(), deleteOp('a'));
     const last = await put(store(), 'b', '1');
@@ -82,7 +83,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     ]);
   });
 
-  it('refuses a watch from below with the compacted revision', async () => {
+  it('fails a watch that starts below the compaction revision, and reports that revision', async () => {
     for (let i = 2; i < 6; i++) await put(store(), 'a', `${i}`);
     await store().compact(4);
     for (const startRevision of [1, 3]) {
@@ -92,7 +93,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     }
   });
 
-  it('leaves prevKv out when its revision is compacted', async () => {
+  it('omits prevKv when its revision is compacted', async () => {
     await put(store(), 'a', '1');
     await put(store(), 'a', '2');
     const last = await put(store(), 'a', '3');
@@ -102,7 +103,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect(events).toEqual(['put a=2 (2 3 2 0)', 'put a=3 (2 4 3 0) was a=2 (2 3 2 0)']);
   });
 
-  it('does not disturb a watch that has caught up', async () => {
+  it('does not affect a synced watch', async () => {
     const stop = new AbortController();
     const watch = store().watch(all, stop.signal)[Symbol.asyncIterator]();
     const first = watch.next();
@@ -115,7 +116,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     stop.abort();
   });
 
-  it('grants a lease with the id asked for, or one of its own', async () => {
+  it('grants a lease with the requested ID or a generated one', async () => {
     expect(await store().grantLease(60, 5n)).toEqual({
       id: 5n,
       ttlSeconds: 60,
@@ -129,7 +130,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect(await codeOf(store().grantLease(9_000_000_001))).toBe('lease-ttl-too-large');
   });
 
-  it('knows no lease nobody granted', async () => {
+  it('fails with lease-not-found for an unknown lease', async () => {
     expect(await codeOf(store().revokeLease(9n))).toBe('lease-not-found');
     expect(await codeOf(store().keepLeaseAlive(9n))).toBe('lease-not-found');
     expect(await codeOf(store().txn(txnOf([putOp('a', '', { lease: 9n })])))).toBe(
@@ -149,14 +150,14 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect(await codeOf(store().keepLeaseAlive(7n))).toBe('lease-not-found');
   });
 
-  it('leaves the revision alone when a revoked lease has no keys', async () => {
+  it('does not advance the revision when a revoked lease has no keys', async () => {
     const now = await put(store(), 'a');
     await store().grantLease(60, 7n);
     await store().revokeLease(7n);
     expect((await store().status()).revision).toBe(now);
   });
 
-  it('moves a key from lease to lease, and a delete or plain put takes it off', async () => {
+  it('moves a key between leases, and detaches it on a delete or a put without a lease', async () => {
     await store().grantLease(60, 7n);
     await store().grantLease(60, 8n);
     await write(store(), putOp('moved', '', { lease: 7n }));
@@ -177,7 +178,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     expect(await get(store(), 'moved')).toBeUndefined();
   });
 
-  it('renews a lease with its whole time', async () => {
+  it('renews a lease to its full TTL', async () => {
     await store().grantLease(60, 7n);
     expect(await store().keepLeaseAlive(7n)).toEqual({
       id: 7n,
@@ -186,7 +187,7 @@ export function compactionAndLeaseCases(store: () => KeyValueStore, it: Register
     });
   });
 
-  it('keeps the lease of a key across later revisions of others', async () => {
+  it('keeps the lease of a key when other keys change', async () => {
     await store().grantLease(60, 7n);
     await write(store(), putOp('a', 'v', { lease: 7n }));
     await put(store(), 'b');

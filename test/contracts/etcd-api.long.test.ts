@@ -1,4 +1,4 @@
-// The contract suite over etcd's API as we serve it: connectEtcd -> gRPC -> a member in memory.
+// Runs the contract suite through connectEtcd and the gRPC server, against an in-memory member.
 import { openMember, connectEtcd, startEtcdApi, type KeyValueStore } from '../../store/index.js';
 import { keyValueStoreContract } from './key-value-store.js';
 

@@ -1,5 +1,5 @@
-// The contract suite over a real etcd: connectEtcd against a process of its own for every case, since a case wants an
-// empty store. The next one is started while a case runs.
+// Runs the contract suite against a real etcd. Each case needs an empty store and gets its own
+// process, which starts while the previous case runs.
 import { afterAll } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { connectEtcd, type KeyValueStore } from '../../store/index.js';
@@ -7,15 +7,15 @@ import { describeWithEtcd, missingEtcdPrograms } from '../support/describe-with-
 import { EtcdProcess } from '../support/etcd-process.js';
 import { keyValueStoreContract } from './key-value-store.js';
 
-/** What etcd 3.4.23 itself does not keep. Later releases are expected to keep everything. */
+/** A known deviation of etcd 3.4.23. Later releases are expected to pass every case. */
 const compactsTombstones = {
-  // Once the compaction has got that far: until then the delete is seen.
+  // The delete stays visible until the background compaction reaches it.
   isCertain: false,
   reason: 'until 3.4.34 a compaction drops the delete at its own revision',
 };
 const exceptionsOf34 = new Map([
   [
-    'refuses a put inside a delete of the same branch, in either order',
+    'rejects a put inside a delete of the same branch, in either order',
     {
       isCertain: true,
       reason: '3.4 does not compare a delete with the puts of a nested txn',
@@ -23,7 +23,7 @@ const exceptionsOf34 = new Map([
   ],
   ['lets a nested delete follow a nested put of the same key, as etcd does', compactsTombstones],
   [
-    'lets a watch start at the compacted revision, a delete there included (#18089, #19179)',
+    'delivers a delete at the compaction revision to a watch that starts there (#18089, #19179)',
     compactsTombstones,
   ],
 ]);
@@ -63,7 +63,7 @@ describeWithEtcd('a real etcd', () => {
   });
 });
 
-/** Of the etcd in the PATH: `[3, 4, 23]`. Where there is none, its tests are only counted. */
+/** The version of the etcd on the PATH, such as `[3, 4, 23]`. Empty if there is none. */
 function etcdVersion(): readonly number[] {
   if (missingEtcdPrograms().length > 0) return [];
   const told = execFileSync('etcd', ['--version']).toString();

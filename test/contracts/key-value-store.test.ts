@@ -1,4 +1,4 @@
-// The contract suite over the model itself and over the state machine on both kinds of tables.
+// Runs the contract suite against the model and against the state machine on both backends.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ keyValueStoreContract('ModelStore', () => Promise.resolve(new ModelStore()));
 
 keyValueStoreContract('the state machine in memory', () => Promise.resolve(openInMemoryStore()));
 
-/** Small limits, so that reads and watches meet rows that have left memory. */
+/** Uses small limits, so that reads and watches reach entries that are no longer in memory. */
 async function openOnLmdb(): Promise<KeyValueStore> {
   const dir = await mkdtemp(join(tmpdir(), 'frontdesk-contract-'));
   const tables = await openLmdbTables(dir);

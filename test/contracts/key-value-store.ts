@@ -1,5 +1,5 @@
-// The contract of KeyValueStore, case by case: run it over every implementation. `open` gives an empty store of its
-// own for each case. Cases use nothing but the interface; the random ones compare with ModelStore.
+// The KeyValueStore contract suite, which runs against every implementation. `open` returns a new
+// empty store for each case. The random cases compare the store with ModelStore.
 import { afterEach, beforeEach, describe, it } from '@jest/globals';
 import type { KeyValueStore } from '../../store/index.js';
 import { compactionAndLeaseCases } from './compaction-and-lease-cases.js';
@@ -11,17 +11,20 @@ import { watchCases } from './watch-cases.js';
 
 export type OpenStore = () => Promise<KeyValueStore>;
 
-/** A case that this store does not keep, and why. */
+/** A case that this store is known to fail, and the reason. */
 export interface Exception {
   readonly reason: string;
-  /** Then the case must fail: what is kept again must not stay excused. False: it depends on timing, and is skipped. */
+  /**
+   * If true, the case must fail, so that a fix is noticed. If false, it depends on timing and is
+   * skipped.
+   */
   readonly isCertain: boolean;
 }
 
 export interface ContractOptions {
-  /** By the case's name. */
+  /** Keyed by the case's title. */
   readonly exceptions?: ReadonlyMap<string, Exception>;
-  /** How many random histories; default 60. */
+  /** The number of random histories. Default 60. */
   readonly randomRuns?: number;
   /** See RandomOptions. */
   readonly isOldEtcd?: boolean;
@@ -34,7 +37,7 @@ export function keyValueStoreContract(
 ): void {
   const register: RegisterCase = (title, run) => {
     const exception = exceptions.get(title);
-    const excused = `${title} -- NOT KEPT HERE: ${exception?.reason ?? ''}`;
+    const excused = `${title} -- KNOWN FAILURE: ${exception?.reason ?? ''}`;
     if (exception === undefined) it(title, run);
     else if (exception.isCertain) it.failing(excused, run);
     else it.skip(excused, run);

@@ -1,6 +1,6 @@
-// ModelStore: the KeyValueStore rules in the plainest form there is, as the oracle of the contract suite. It keeps a
-// full copy of all key-values for every revision and looks things up by walking through them. No time, no leases'
-// expiry. Written apart from store/mvcc on purpose: they share nothing but the interface.
+// The reference model for the contract suite. It keeps a full copy of all key-values for every
+// revision, uses linear scans and has no lease expiry. It deliberately shares no code with
+// store/mvcc.
 import { setMaxListeners } from 'node:events';
 import { StoreError, unbounded } from '../../store/index.js';
 import type {
@@ -62,7 +62,7 @@ export class ModelStore implements KeyValueStore {
   }
 
   watch(query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchBatch> {
-    // A generator runs from its first pull on, but the position counts from this call.
+    // A generator starts on its first pull, but the start revision is fixed by this call.
     return this.#follow(query, query.startRevision || this.#revision + 1, signal);
   }
 
@@ -342,7 +342,7 @@ function checkOp(op: Op, budget: number): void {
   if (op.ignoreLease && op.lease) throw new StoreError('lease-provided');
 }
 
-/** etcd's order: this level's deletes, then nested txns one after another, then this level's puts. */
+/** Checks in etcd's order: this level's deletes, then each nested txn, then this level's puts. */
 function writtenKeys(ops: readonly Op[]): { puts: Uint8Array[]; deletes: KeyRange[] } {
   const puts: Uint8Array[] = [];
   const deletes: KeyRange[] = ops.filter((op) => op.type === 'delete');

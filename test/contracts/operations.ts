@@ -1,4 +1,4 @@
-// Short words for the contract cases: bytes from text, one-op transactions, plain forms to compare.
+// Helpers for the contract cases: byte conversion, single-op transactions and comparable forms.
 import { prefixEnd, StoreError } from '../../store/index.js';
 import type {
   Compare,
@@ -44,7 +44,7 @@ export const txnOf = (success: readonly Op[], compare: readonly Compare[] = []):
   failure: [],
 });
 
-/** Runs the ops in one txn; the revision it got. */
+/** Runs the ops in one txn and returns its revision. */
 export async function write(store: KeyValueStore, ...ops: Op[]): Promise<number> {
   return (await store.txn(txnOf(ops))).revision;
 }
@@ -61,7 +61,7 @@ export async function get(
   return (await store.range({ key: bytes(key), ...rest })).kvs[0];
 }
 
-/** The StoreError code the promise fails with. */
+/** Returns the StoreError code that the promise rejects with. */
 export async function codeOf(promise: Promise<unknown>): Promise<string> {
   try {
     await promise;
@@ -72,7 +72,7 @@ export async function codeOf(promise: Promise<unknown>): Promise<string> {
   return 'no error';
 }
 
-/** Reads a watch until a batch of `lastRevision` (or later) has come; then ends it. */
+/** Reads a watch until it reaches `lastRevision`, then ends it. */
 export async function collect(
   store: KeyValueStore,
   query: WatchQuery,
@@ -96,7 +96,8 @@ export async function drain(
   return batches;
 }
 
-// Plain forms: bytes as text, so that Buffers and Uint8Arrays compare equal and failures read well.
+// These convert bytes to strings, so that Buffers and Uint8Arrays compare equal and diffs are
+// readable.
 export function plainKv(kv: KeyValue) {
   const { key, value, createRevision, modRevision, version, lease } = kv;
   const fields = [createRevision, modRevision, version, lease.toString()].join(' ');

@@ -1,5 +1,5 @@
-// Random histories: the same operations on the store and on ModelStore must give the same answers, errors, ranges at
-// every kept revision and watches from every kept revision. A failure prints fast-check's seed and the shrunk history.
+// Property-based cases. The store and ModelStore must give the same results and errors, and the
+// same ranges and watches at every uncompacted revision.
 import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import { StoreError } from '../../store/index.js';
@@ -24,7 +24,8 @@ const flag = fc.option(fc.boolean(), { nil: undefined });
 /** Drops keys whose value is undefined: optional fields are absent, not undefined. */
 function compact<T extends object>(fields: T): { [K in keyof T]: Exclude<T[K], undefined> } {
   const entries = Object.entries(fields).filter(([, field]) => field !== undefined);
-  return Object.fromEntries(entries) as { [K in keyof T]: Exclude<T[K], undefined> }; // as: fromEntries forgets
+  // Safe because only undefined values were removed.
+  return Object.fromEntries(entries) as { [K in keyof T]: Exclude<T[K], undefined> };
 }
 
 const keys = fc
@@ -50,7 +51,7 @@ const query = fc
     minCreateRevision: fc.option(revision, { nil: undefined, freq: 5 }),
     maxCreateRevision: fc.option(revision, { nil: undefined, freq: 5 }),
   })
-  .map(({ keys: range, ...rest }): RangeQuery => ({ ...range, ...compact(rest) })); // as: literals widen
+  .map(({ keys: range, ...rest }): RangeQuery => ({ ...range, ...compact(rest) }));
 
 const result = fc.constantFrom('equal', 'not-equal', 'greater', 'less' as const);
 const compare = fc
@@ -66,7 +67,7 @@ const compare = fc
       fc.record({ target: fc.constant('lease' as const), lease }),
     ),
   )
-  .map(([range, how, target]) => ({ ...range, result: how, ...target })); // as: the union is spread
+  .map(([range, how, target]) => ({ ...range, result: how, ...target }));
 
 const putOp = fc
   .record({
@@ -135,7 +136,9 @@ async function run(store: KeyValueStore, step: Step): Promise<unknown> {
 
 export interface RandomOptions {
   readonly numRuns: number;
-  /** 3.4: a compaction drops the deletes of its own revision, and of a txn's several faults another one is named. */
+  /**
+   * etcd 3.4 drops deletes at the compaction revision and reports txn errors in a different order.
+   */
   readonly isOldEtcd: boolean;
 }
 
@@ -157,7 +160,7 @@ export function randomCases(
   it: RegisterCase,
   { numRuns, isOldEtcd }: RandomOptions,
 ): void {
-  it('answers random histories as the model does', async () => {
+  it('matches the model on random histories', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 40 }), async (steps) => {
         const [store, model] = [await open(), new ModelStore()];
@@ -180,7 +183,7 @@ export function randomCases(
     );
   });
 
-  it('shows watchers opened at random moments what the model shows', async () => {
+  it('delivers the same events as the model to watches opened at random points', async () => {
     const watched = fc.record({
       keys,
       prevKv: fc.boolean(),
@@ -208,7 +211,7 @@ interface Watched {
   readonly prevKv: boolean;
   readonly noPut: boolean | undefined;
   readonly noDelete: boolean | undefined;
-  /** How many revisions back it starts. */
+  /** The number of revisions before the current one at which the watch starts. */
   readonly back: number;
 }
 
@@ -227,7 +230,7 @@ async function watchWhile(store: KeyValueStore, moves: readonly (Txn | Watched)[
     reading.push(readAll(watch));
   }
   const marker = await put(store, 'z-end');
-  // A watch that sees all tells when everything has been delivered to watches opened before it.
+  // Once a watch on all keys sees the marker, earlier watches have received their events.
   await collect(store, { ...all, startRevision: marker }, marker);
   for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   stop.abort();

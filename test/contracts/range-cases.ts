@@ -1,4 +1,4 @@
-// Range: which keys, at which revision, in which order, how many (etcd's Range).
+// Contract cases for etcd's Range: key selection, revisions, sorting and limits.
 import { expect } from '@jest/globals';
 import { prefixEnd, type KeyValueStore, type RangeQuery } from '../../store/index.js';
 import {
@@ -27,7 +27,7 @@ export function rangeCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(await put(store(), 'a')).toBe(2);
   });
 
-  it('refuses an empty key', async () => {
+  it('rejects an empty key', async () => {
     expect(await codeOf(store().range({ key: bytes('') }))).toBe('key-not-provided');
   });
 
@@ -42,7 +42,7 @@ export function rangeCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(await keys({ key: bytes('a'), end: bytes('') })).toEqual(['a']);
   });
 
-  it('takes a start and leaves out the end', async () => {
+  it('includes the start key and excludes the end', async () => {
     await fill('a', 'b', 'c');
     expect(await keys(between('a', 'c'))).toEqual(['a', 'b']);
   });
@@ -65,13 +65,13 @@ export function rangeCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(prefixEnd(bytes('a\xff'))).toEqual(new Uint8Array(bytes('b')));
   });
 
-  it('answers an inverted or empty range with nothing, not with an error', async () => {
+  it('returns an empty result for an inverted or empty range', async () => {
     await fill('a', 'b');
     expect(await store().range(between('b', 'a'))).toMatchObject({ kvs: [], count: 0 });
     expect(await store().range(between('b', 'b'))).toMatchObject({ kvs: [], count: 0 });
   });
 
-  it('says more and the full count when limit cuts', async () => {
+  it('reports more and the full count when the limit truncates the result', async () => {
     await fill('a', 'b', 'c', 'd');
     const result = await store().range({ ...all, limit: 2 });
     expect(result).toMatchObject({ more: true, count: 4 });
@@ -87,7 +87,7 @@ export function rangeCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(result).toMatchObject({ kvs: [], more: false, count: 3 });
   });
 
-  it('leaves values out of keys-only answers, and nothing else', async () => {
+  it('omits only the values with keysOnly', async () => {
     await fill('a');
     const [kv] = (await store().range({ ...all, keysOnly: true })).kvs;
     expect(kv).toMatchObject({ createRevision: 2, modRevision: 2, version: 1, lease: 0n });
@@ -106,7 +106,7 @@ export function rangeCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(await get(store(), 'a')).toBeUndefined();
   });
 
-  it('takes a revision of 0 or less as now, and refuses a future one', async () => {
+  it('reads the latest state for a revision of 0 or less, and rejects a future revision', async () => {
     const now = await put(store(), 'a', '1');
     expect(await get(store(), 'a', { revision: 0 })).toBeDefined();
     expect(await get(store(), 'a', { revision: -1 })).toBeDefined();
@@ -140,24 +140,25 @@ export function rangeCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect((await sorted('version', 'descend'))[0]).toBe('a');
   });
 
-  it('sorts all of the range before the limit, but with order none only what the limit left', async () => {
+  it('sorts before the limit, except with order none, which sorts after it', async () => {
     await put(store(), 'a', 'z');
     await put(store(), 'b', 'y');
     await put(store(), 'c', 'x');
     const limited = (order: 'none' | 'ascend') =>
       keys({ ...all, limit: 1, sort: { target: 'value', order } });
     expect(await limited('ascend')).toEqual(['c']);
-    expect(await limited('none')).toEqual(['b']); // etcd fetches limit + 1, sorts, cuts
+    // etcd fetches limit + 1 keys, sorts them and truncates.
+    expect(await limited('none')).toEqual(['b']);
   });
 
-  it('refuses a sort nobody knows instead of dying of it', async () => {
+  it('rejects an unknown sort target', async () => {
     const sort = { target: 'weight', order: 'ascend' } as unknown as NonNullable<
       RangeQuery['sort']
-    >; // as: bad input
+    >; // The cast is deliberate, to pass invalid input.
     expect(await codeOf(store().range({ ...all, sort }))).toBe('invalid-sort-option');
   });
 
-  it('keeps empty values and values of any bytes', async () => {
+  it('preserves empty and binary values', async () => {
     await put(store(), 'empty', '');
     await put(store(), 'bytes', '\0\xff\x80');
     expect((await get(store(), 'empty'))!.value).toHaveLength(0);

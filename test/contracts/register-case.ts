@@ -1,3 +1,3 @@
-// How a case of the contract is registered: as a test, or as one that is known to fail over some store.
+// Registers a contract case as a normal test or as a known failure of the store under test.
 
 export type RegisterCase = (name: string, run: () => Promise<void>) => void;

@@ -1,4 +1,5 @@
-// Transactions: compares, branches, one revision, all or nothing, the static checks (etcd's Txn, Put, DeleteRange).
+// Contract cases for etcd's Txn, Put and DeleteRange: comparisons, branches, atomicity and
+// validation.
 import { expect } from '@jest/globals';
 import type { Compare, KeyValueStore, Op, Txn } from '../../store/index.js';
 import {
@@ -46,14 +47,14 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     });
   });
 
-  it('answers prevKv of a put only when asked and only when there was one', async () => {
+  it('returns prevKv for a put only if it was requested and the key existed', async () => {
     const { responses } = await store().txn(txnOf([putOp('a', '1', { prevKv: true })]));
     expect(responses).toEqual([{ type: 'put' }]);
     const again = await store().txn(txnOf([putOp('a', '2', { prevKv: true })]));
     expect(plainTxn(again)).toMatchObject({ responses: [{ put: 'a=1 (2 2 1 0)' }] });
   });
 
-  it('deletes a range at one revision and answers the previous key-values', async () => {
+  it('deletes a range at one revision and returns the previous key-values', async () => {
     await put(store(), 'a', '1');
     await put(store(), 'b', '2');
     const now = await put(store(), 'c', '3');
@@ -65,14 +66,14 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     });
   });
 
-  it('leaves the revision alone when nothing was deleted', async () => {
+  it('does not advance the revision when nothing was deleted', async () => {
     const now = await put(store(), 'a');
     expect(await write(store(), deleteOp('x'))).toBe(now);
     expect(await write(store(), deleteOp('b', 'a'))).toBe(now);
     expect((await store().status()).revision).toBe(now);
   });
 
-  it('runs an empty txn as a success without a revision', async () => {
+  it('succeeds on an empty txn without advancing the revision', async () => {
     expect(plainTxn(await store().txn(txnOf([])))).toEqual({
       revision: 1,
       succeeded: true,
@@ -97,7 +98,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     });
   });
 
-  it('reads the state before itself when a txn asks for that revision', async () => {
+  it('reads the pre-txn state when a range in the txn requests that revision', async () => {
     const now = await put(store(), 'a', 'old');
     const result = await store().txn(txnOf([putOp('a', 'new'), rangeOp('a', { revision: now })]));
     expect(plainTxn(result)).toMatchObject({
@@ -157,7 +158,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     );
   });
 
-  it('takes a missing key as zero, except that every value compare on it fails', async () => {
+  it('treats a missing key as zero, except that every value comparison on it fails', async () => {
     const key = bytes('missing');
     expect(await holds({ key, target: 'mod', result: 'equal', number: 0 })).toBe(true);
     expect(await holds({ key, target: 'version', result: 'less', number: 1 })).toBe(true);
@@ -165,7 +166,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
       expect(await holds({ key, target: 'value', result, value: bytes('') })).toBe(false);
   });
 
-  it('wants a range compare to hold for every key', async () => {
+  it('requires a range comparison to hold for every key', async () => {
     await put(store(), 'a/1', 'x');
     await put(store(), 'a/2', 'x');
     const isX = { target: 'value', result: 'equal', value: bytes('x') } as const;
@@ -193,7 +194,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(await get(store(), 'saw-nothing')).toMatchObject({ modRevision: 2 });
   });
 
-  it('changes nothing when one op fails, wherever it stands', async () => {
+  it('changes nothing when any op fails', async () => {
     await put(store(), 'a', '1');
     const bad: Op[] = [
       putOp('b', '', { lease: 99n }),
@@ -213,7 +214,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect((await store().txn(txn)).succeeded).toBe(true);
   });
 
-  it('refuses ops and compares without a key, in either branch', async () => {
+  it('rejects ops and comparisons without a key, in either branch', async () => {
     for (const op of [putOp(''), deleteOp(''), rangeOp('')]) {
       expect(await refused(op)).toBe('key-not-provided');
       expect(await codeOf(store().txn({ ...txnOf([]), failure: [op] }))).toBe('key-not-provided');
@@ -222,7 +223,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(await codeOf(store().txn(txnOf([], [compare])))).toBe('key-not-provided');
   });
 
-  it('refuses a value with ignoreValue and a lease with ignoreLease', async () => {
+  it('rejects a value with ignoreValue and a lease with ignoreLease', async () => {
     await put(store(), 'a');
     expect(await refused(putOp('a', 'v', { ignoreValue: true }))).toBe('value-provided');
     expect(await refused(putOp('a', '', { ignoreLease: true, lease: 1n }))).toBe('lease-provided');
@@ -236,10 +237,10 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     await write(store(), putOp('a', '', { ignoreValue: true }));
     const kv = (await get(store(), 'a'))!;
     expect(text(kv.value)).toBe('w');
-    expect(kv.lease).toBe(0n); // a put without a lease takes the old one off
+    expect(kv.lease).toBe(0n); // A put without a lease detaches the old one.
   });
 
-  it('refuses the same key put twice in one branch, nested ones included', async () => {
+  it('rejects two puts of the same key in one branch, including nested txns', async () => {
     expect(await refused(putOp('a'), putOp('a'))).toBe('duplicate-key');
     expect(await refused(putOp('a'), nested(txnOf([putOp('a')])))).toBe('duplicate-key');
     const failure = { ...txnOf([]), failure: [putOp('a')] };
@@ -250,7 +251,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     );
   });
 
-  it('refuses a put inside a delete of the same branch, in either order', async () => {
+  it('rejects a put inside a delete of the same branch, in either order', async () => {
     expect(await refused(putOp('b'), deleteOp('a', 'c'))).toBe('duplicate-key');
     expect(await refused(deleteOp('a', 'c'), putOp('b'))).toBe('duplicate-key');
     expect(await refused(deleteOp('a', '\0'), nested(txnOf([putOp('b')])))).toBe('duplicate-key');
@@ -258,7 +259,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(await refused(deleteOp('a', 'b'), putOp('b'))).toBe('no error');
   });
 
-  it('refuses what any run of nested txns could write twice', async () => {
+  it('rejects nested txns if any path through them could write a key twice', async () => {
     const branches = (success: Op[], failure: Op[] = []): Op =>
       nested({ compare: [], success, failure });
     const [putB, deleteB] = [putOp('b'), deleteOp('a', 'c')];
@@ -302,7 +303,7 @@ export function txnCases(store: () => KeyValueStore, it: RegisterCase): void {
     }
   });
 
-  it('refuses more than 128 ops, counting what is around a nested txn', async () => {
+  it('rejects more than 128 ops, counting the enclosing ops of a nested txn', async () => {
     const puts = (count: number, name = 'k') =>
       Array.from({ length: count }, (_, i) => putOp(`${name}${i}`));
     expect(await refused(...puts(129))).toBe('too-many-ops');

@@ -1,5 +1,5 @@
-// Watch: from any kept revision, every revision once, whole and in order (etcd's watch guarantees). Numbers in names
-// are etcd issues whose bug the case would catch.
+// Contract cases for etcd's watch guarantees: every revision is delivered once, atomically and in
+// order. Numbers in titles are etcd issues that the case detects.
 import { expect } from '@jest/globals';
 import type { KeyValueStore, WatchBatch, WatchQuery } from '../../store/index.js';
 import {
@@ -23,7 +23,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
   const seen = async (query: WatchQuery, last: number) =>
     (await collect(store(), query, last)).map(plainBatch);
 
-  it('delivers what comes after the call, also before the first pull', async () => {
+  it('delivers changes made after the call, even before the first pull', async () => {
     await put(store(), 'a', 'before');
     const stop = new AbortController();
     const watch = store().watch({ key: bytes('a') }, stop.signal);
@@ -41,7 +41,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect((await batches).map(({ revision }) => revision)).toEqual([2, 3]);
   });
 
-  it('replays history from any revision, then goes on live without gap or repeat', async () => {
+  it('replays history from any revision, then continues live without gaps or duplicates', async () => {
     for (let i = 0; i < 20; i++) await put(store(), `k${i % 3}`, `${i}`);
     const stop = new AbortController();
     const batches = drain(store().watch({ ...all, startRevision: 5 }, stop.signal), 41, stop);
@@ -59,12 +59,12 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     ]);
   });
 
-  it('takes a negative start as compacted away', async () => {
+  it('fails with compacted for a negative start revision', async () => {
     await put(store(), 'a');
     expect(await codeOf(collect(store(), { ...all, startRevision: -1 }, 2))).toBe('compacted');
   });
 
-  it('delivers a revision whole, in op order', async () => {
+  it('delivers a revision atomically, in op order', async () => {
     const now = await write(store(), putOp('b'), putOp('a'), putOp('x'), putOp('c'));
     const batch = { revision: now, events: ['b', 'a', 'c'].map((key) => `put ${key}= (2 2 1 0)`) };
     expect(await seen({ ...between('a', 'd'), startRevision: 1 }, now)).toEqual([batch]);
@@ -80,7 +80,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(revisions).toEqual([2, 4]);
   });
 
-  it('shows deletes with key and revision, and what was there when asked', async () => {
+  it('delivers deletes with the key and revision, and prevKv if requested', async () => {
     await put(store(), 'a', '1');
     const last = await write(store(), deleteOp('a'));
     const query = { key: bytes('a'), startRevision: last };
@@ -109,7 +109,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(history.flatMap((batch) => batch.events)).toEqual(events);
   });
 
-  it('filters puts or deletes out and skips a revision all filtered', async () => {
+  it('filters out puts or deletes and skips fully filtered revisions', async () => {
     await put(store(), 'a');
     await write(store(), deleteOp('a'), putOp('b'));
     await write(store(), deleteOp('b'));
@@ -131,14 +131,14 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     ]);
   });
 
-  it('never shows an event of an inverted range', async () => {
+  it('delivers no events for an inverted range', async () => {
     const last = await put(store(), 'b');
     expect(await seen({ ...between('c', 'a'), startRevision: 1, progress: true }, last)).toEqual(
       [],
     );
   });
 
-  it('marks progress past revisions of other keys, never ahead of events (#15220, #17507)', async () => {
+  it('reports progress past revisions of other keys, never ahead of events (#15220, #17507)', async () => {
     const stop = new AbortController();
     const watch = store().watch({ key: bytes('a'), progress: true }, stop.signal);
     const marks: WatchBatch[] = [];
@@ -159,7 +159,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(withEvents.map(({ revision }) => revision)).toEqual([2, 12, 22, 32]);
   });
 
-  it('marks progress after a replay that found nothing', async () => {
+  it('reports progress after a replay with no matching events', async () => {
     for (let i = 0; i < 5; i++) await put(store(), 'other');
     const stop = new AbortController();
     const query = { key: bytes('a'), startRevision: 2, progress: true };
@@ -169,7 +169,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     }
   });
 
-  it('says nothing without progress for revisions of other keys', async () => {
+  it('yields nothing for revisions of other keys unless progress is requested', async () => {
     const stop = new AbortController();
     const watch = store().watch({ key: bytes('a') }, stop.signal);
     await put(store(), 'b');
@@ -226,7 +226,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     expect(expected).toBe(count + 3);
   });
 
-  it('serves many watchers of keys and ranges each its own events', async () => {
+  it('delivers the right events to each of many key and range watches', async () => {
     const stop = new AbortController();
     const queries = Array.from({ length: 60 }, (_, i): WatchQuery =>
       i % 2
@@ -249,7 +249,7 @@ export function watchCases(store: () => KeyValueStore, it: RegisterCase): void {
     stop.abort();
   });
 
-  it('shows the same in a watch as in ranges at each revision', async () => {
+  it('delivers events that match a range read at the same revision', async () => {
     const last = await write(store(), putOp('a', '1'), putOp('b', '1'));
     await write(store(), putOp('a', '2'), rangeOp('b'), deleteOp('b'));
     for (const { revision, events } of await collect(

@@ -9,7 +9,7 @@ const after = (delayMs: number): { fired: () => boolean; cancel: () => void } =>
   return { fired: () => hasFired, cancel };
 };
 
-it('a timer for longer than the system counts waits as any other', async () => {
+it('systemClock does not fire early for a delay above the setTimeout limit', async () => {
   const long = [2 ** 31, 3_000_000_000, Infinity].map(after);
   await new Promise<void>((resolve) => {
     systemClock.after(20, resolve);

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { measureLoopDelay, watchTurns, type HeldUp } from '../../runtime/event-loop-monitor.js';
 import type { Clock } from '../../store/index.js';
 
-/** A clock whose timers fire late, as after a long turn. */
+/** A clock whose timers fire late, as they do when the event loop is blocked. */
 class LateClock implements Clock {
   #nowMs = 0;
   #task: (() => void) | undefined;
@@ -26,8 +26,8 @@ class LateClock implements Clock {
   }
 }
 
-describe('the event loop', () => {
-  it('is reported when a turn held everybody up for half a second, once in ten seconds', () => {
+describe('event loop monitor', () => {
+  it('reports a block of 500 ms or more, at most once every ten seconds', () => {
     const clock = new LateClock();
     const reports: HeldUp[] = [];
     const stop = watchTurns(clock, (held) => reports.push(held));
@@ -38,7 +38,7 @@ describe('the event loop', () => {
     expect(reports).toHaveLength(2);
   });
 
-  it('tells its delays under the names that Node’s have everywhere', () => {
+  it('exports the delay under the standard Node.js metric names', () => {
     const delay = measureLoopDelay();
     const names = delay.families().map(({ name }) => name);
     expect(names).toContain('nodejs_eventloop_lag_p99_seconds');

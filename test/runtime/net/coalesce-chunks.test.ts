@@ -1,11 +1,11 @@
-// Bodies that come byte by byte: all of it arrives, in few pieces, whatever was read at once.
+// A body that arrives byte by byte is delivered completely, in a few chunks.
 import { expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { joinChunks } from '../../../runtime/net/coalesce-chunks.js';
 
 it.each([1, 8, 9, 499, 500, 501, 11_000])(
-  'of %d chunks at once those after the first 8 are one',
+  'coalesces all but the first 8 of %d chunks that arrive together',
   async (count) => {
     const body = new Readable({ read: () => undefined });
     joinChunks(body);

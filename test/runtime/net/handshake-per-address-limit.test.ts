@@ -1,4 +1,4 @@
-// Who may begin a TLS handshake, by what others of his address do in theirs.
+// Tests the limit on concurrent TLS handshakes per client address.
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
@@ -48,14 +48,15 @@ afterEach(() => {
   server.close();
 });
 
-/** The server's end of a connection whose client says this. */
+/** Connects, sends `text` and returns the server side of the connection. */
 async function greeter(text = 'hello'): Promise<Socket> {
   const connection = once(server, 'connection');
-  // as: it listens on TCP
+  // Safe because the server listens on TCP.
   const client = connect((server.address() as AddressInfo).port, here);
   client.on('error', () => undefined).resume();
   client.write(text);
-  const [socket] = (await connection) as [Socket]; // as: the event's only argument
+  // Safe because the socket is the event's only argument.
+  const [socket] = (await connection) as [Socket];
   accepted.push(socket);
   greeters.add(socket);
   return socket;
@@ -64,13 +65,13 @@ async function greeter(text = 'hello'): Promise<Socket> {
 async function hear(socket: Socket, bytesMin: number): Promise<void> {
   let bytes = 0;
   for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
-    // as: no encoding is set
+    // Safe because no encoding is set.
     bytes += (chunk as Buffer).length;
     if (bytes >= bytesMin) return;
   }
 }
 
-it('a few of one address at a time, until one is done or takes too long', async () => {
+it('limits concurrent handshakes per address until one completes or times out', async () => {
   const first = await greeter();
   for (let i = 1; i < greetersMax; i++) {
     expect(greeters.hasRoom(here)).toBe(true);
@@ -90,7 +91,7 @@ it('a few of one address at a time, until one is done or takes too long', async 
   expect(late).toHaveLength(greetersMax);
 });
 
-it('after one that says too much nobody, for a while; he is cut off', async () => {
+it('closes an oversized handshake and blocks its address for a while', async () => {
   const long = await greeter('a'.repeat(greetingBytesMax + 1));
   await hear(long, greetingBytesMax + 1);
   expect(greeters.hasRoom(here)).toBe(false);
@@ -101,7 +102,7 @@ it('after one that says too much nobody, for a while; he is cut off', async () =
   expect(greeters.hasRoom(here)).toBe(true);
 });
 
-it('what one has shown counts once, however often he is stopped', async () => {
+it('charges the bytes of a handshake once, however often it is paused', async () => {
   const slow = await greeter('a'.repeat(greetingBytesMax / 2));
   await hear(slow, greetingBytesMax / 2);
   clock.advance(patienceMs);
@@ -114,7 +115,7 @@ it('what one has shown counts once, however often he is stopped', async () => {
   expect(late).toEqual([slow, slow]);
 });
 
-it('the more certificates one shows, the longer the next ones wait', async () => {
+it('delays the next handshake longer for a longer certificate chain', async () => {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   let above = { ...createAuthority('0', valid), commonName: '0' };
   const served = createServerCertificate(above, '0', 'server', [here], valid);
@@ -139,7 +140,7 @@ it('the more certificates one shows, the longer the next ones wait', async () =>
   });
   secure.listen(0, here);
   await once(secure, 'listening');
-  const { port } = secure.address() as AddressInfo; // as: it listens on TCP
+  const { port } = secure.address() as AddressInfo; // Safe because the server listens on TCP.
   const greeted = once(secure, 'secureConnection');
   const options = { port, host: here, rejectUnauthorized: false, key: user.key };
   const client = connectTls({ ...options, cert: user.certificate + shown });
@@ -160,6 +161,6 @@ it.each([
   ['1::4:5:6:7:8', '1:0:0:4'],
   ['fe80::', 'fe80:0:0:0'],
   [undefined, ''],
-])('%s is one of those of %s', (address, network) => {
+])('groups %s under the network %s', (address, network) => {
   expect(networkOf(address)).toBe(network);
 });

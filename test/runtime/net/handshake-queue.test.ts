@@ -1,4 +1,4 @@
-// Many connections that greet at once. That TLS goes on from there is what every other test of the server relies on.
+// Tests the queue for bursts of handshakes. Every other TLS server test covers the normal path.
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
@@ -11,13 +11,18 @@ import {
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
 import { greetersMax, patienceMs } from '../../../runtime/net/handshake-per-address-limit.js';
-import { firstWordsMax, Handshakes, lineMaxMs, perTurnMax } from '../../../runtime/net/handshake-queue.js';
+import {
+  firstWordsMax,
+  Handshakes,
+  lineMaxMs,
+  perTurnMax,
+} from '../../../runtime/net/handshake-queue.js';
 import { ManualClock } from '../../store/state/manual-clock.js';
 
 let server: Server;
 let clock: ManualClock;
 let handshakes: Handshakes;
-/** By turn of the event loop. */
+/** The number of handshakes started in each event-loop iteration. */
 let begun: number[];
 let begins: () => void;
 let serve: (socket: Socket) => void;
@@ -43,7 +48,7 @@ async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await new Promise(setImmediate);
 }
 async function client(): Promise<Socket> {
-  // as: it listens on TCP
+  // Safe because the server listens on TCP.
   const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
   socket.on('error', () => undefined).resume();
   await once(socket, 'connect');
@@ -56,7 +61,7 @@ async function greet(): Promise<Socket> {
 }
 const closed = (socket: Socket): Promise<unknown> => once(socket, 'close');
 
-it('begin in several turns of the event loop', async () => {
+it('spreads a burst of handshakes over several event-loop iterations', async () => {
   const clients = await Promise.all(Array.from({ length: 4 * perTurnMax }, client));
   let isOver = false;
   const count = (): void => {
@@ -72,7 +77,7 @@ it('begin in several turns of the event loop', async () => {
   expect(Math.max(...begun)).toBeLessThanOrEqual(2 * perTurnMax);
 });
 
-it('wait for connections that still come to be taken in', async () => {
+it('accepts pending connections before it starts more handshakes', async () => {
   let taken = 0;
   const takenBefore: number[] = [];
   server.on('connection', () => taken++);
@@ -86,7 +91,7 @@ it('wait for connections that still come to be taken in', async () => {
   expect(Math.min(...takenBefore.slice(perTurnMax))).toBe(clients.length);
 });
 
-it('do not wait for ever for who says nothing, nor when the server closes', async () => {
+it('closes silent connections after the timeout and when the server closes', async () => {
   const silent = await client();
   const accepted = once(server, 'connection');
   const late = await client();
@@ -101,7 +106,7 @@ it('do not wait for ever for who says nothing, nor when the server closes', asyn
   expect(Math.max(...begun)).toBe(0);
 });
 
-it('begin when others of their address are done', async () => {
+it('starts queued handshakes when others from the same address finish', async () => {
   let open = 0;
   const openThen: number[] = [];
   serve = (socket) => {
@@ -115,7 +120,7 @@ it('begin when others of their address are done', async () => {
   expect(Math.max(...openThen)).toBeLessThanOrEqual(greetersMax);
 });
 
-it('whoever waits for others of his address may leave, and is not kept for ever', async () => {
+it('drops a queued connection when the client disconnects or the queue timeout passes', async () => {
   let open = 0;
   serve = () => open++;
   const accepted: Socket[] = [];
@@ -132,7 +137,7 @@ it('whoever waits for others of his address may leave, and is not kept for ever'
   for (const socket of clients) socket.destroy();
 });
 
-it('do not keep all that somebody says who waits for others of his address', async () => {
+it('closes a queued connection that sends too much data', async () => {
   let open = 0;
   serve = () => open++;
   const clients = await Promise.all(Array.from({ length: greetersMax }, greet));
@@ -170,13 +175,13 @@ describe('over TLS', () => {
     handshakes = new Handshakes(secure, clock, 10_000);
     secure.listen(0, '127.0.0.1');
     await once(secure, 'listening');
-    ({ port } = secure.address() as AddressInfo); // as: it listens on TCP
+    ({ port } = secure.address() as AddressInfo); // Safe because the server listens on TCP.
   });
   afterEach(() => {
     secure.close();
   });
 
-  /** What he says after his greeting is held. */
+  /** A client whose writes after the ClientHello are held back. */
   function slow(): Socket {
     const socket = connect(port, '127.0.0.1');
     let hasGreeted = false;
@@ -192,7 +197,7 @@ describe('over TLS', () => {
     return socket;
   }
 
-  it('who takes long makes room for who waits, and goes on after him', async () => {
+  it('gives the slot of a slow handshake to a queued one, and resumes it afterwards', async () => {
     const clients = Array.from({ length: greetersMax }, slow);
     await until(() => held.length >= greetersMax);
     clients.push(connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false }));
@@ -204,7 +209,7 @@ describe('over TLS', () => {
     for (const socket of clients) socket.destroy();
   });
 
-  it('who takes long does not wait until all have begun that came after him', async () => {
+  it('resumes a slow handshake before all later connections have started', async () => {
     const clients = Array.from({ length: greetersMax }, slow);
     await until(() => held.length >= greetersMax);
     const others = 20 * greetersMax;

@@ -1,4 +1,4 @@
-// What node's HTTP/1 server leaves undone: see runtime/net/http1-pipelining.ts.
+// Tests the pipelining and buffering limits that are added to Node's HTTP/1 server.
 import { once } from 'node:events';
 import { createServer, type RequestListener, type ServerOptions } from 'node:http';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
@@ -22,9 +22,9 @@ afterEach(() => {
   server.close();
 });
 
-/** Sends `count` chunks of a byte each, and another request behind them; what the server says. */
+/** Sends `count` one-byte chunks followed by a second request, and returns the server's output. */
 async function send(count: number): Promise<string> {
-  const { port } = server.address() as AddressInfo; // as: it listens on TCP
+  const { port } = server.address() as AddressInfo; // Safe because the server listens on TCP.
   const socket = connect(port, '127.0.0.1');
   socket.write('POST /first HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n');
   const chunks = '0123456789'.replace(/./g, '1\r\n$&\r\n');
@@ -33,7 +33,7 @@ async function send(count: number): Promise<string> {
   return text(socket);
 }
 
-it('chunks of a byte that arrive together are one', async () => {
+it('coalesces one-byte chunks that arrive together', async () => {
   let pieces = 0;
   let body = '';
   server.on('request', (request, response) => {
@@ -49,7 +49,7 @@ it('chunks of a byte that arrive together are one', async () => {
   expect(pieces).toBeLessThan(1_000);
 });
 
-it('a body that nobody reads is dropped, and the connection goes on', async () => {
+it('discards an unread body and keeps the connection usable', async () => {
   server.on('request', (request, response) => response.end(request.url));
   expect(await send(100_000)).toMatch(/\/first[^]*\/second/);
 });
@@ -71,11 +71,11 @@ async function overTls(
   const encrypted = withPipelining(createTlsServer({ ...options, cert, key }, listener), kept);
   encrypted.listen(0, '127.0.0.1');
   await once(encrypted, 'listening');
-  const { port } = encrypted.address() as AddressInfo; // as: it listens on TCP
+  const { port } = encrypted.address() as AddressInfo; // Safe because the server listens on TCP.
   return [encrypted, connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false })];
 }
 
-it('small records of TLS that arrive together are one', async () => {
+it('coalesces small TLS records that arrive together', async () => {
   const size = 2_000_000;
   let pieces = 0;
   const countPieces: RequestListener = (request, response) => {
@@ -95,9 +95,9 @@ it('small records of TLS that arrive together are one', async () => {
 
 it.each([
   ['HTTP/1.1', 'HTTP/'],
-  // Node takes it for a request, too.
+  // Node's parser accepts this as a request too.
   ['RTSP/1.1', '\r\n\r\n'],
-])('of a thousand requests over TLS a few are begun at once (%s)', async (version, inBody) => {
+])('starts only a few of 1,000 pipelined TLS requests at a time (%s)', async (version, inBody) => {
   let owed = 0;
   let most = 0;
   const [encrypted, socket] = await overTls((request, response) => {
@@ -122,7 +122,7 @@ it.each([
 it.each([
   [1_000, 1],
   [40, 30_000],
-])('%d requests that wait behind a long one are not taken for slow ones', async (length, size) => {
+])('does not time out %d requests that are pipelined behind a slow one', async (length, size) => {
   const urls = Array.from({ length }, (_, at) => `/${at}`);
   const body = 'x'.repeat(size);
   let begun = 0;
@@ -139,8 +139,8 @@ it.each([
   const heads = urls.map((url) => `POST ${url} HTTP/1.1\r\nHost: a\r\nContent-Length: ${size}\r\n`);
   socket.write(`${heads.join(`\r\n${body}`)}Connection: close\r\n\r\n${body}`);
   while (begun < 9) await new Promise(setImmediate);
-  // One who is slow, and began later, is cut off by then.
-  const { port } = encrypted.address() as AddressInfo; // as: it listens on TCP
+  // A slow client that connected later has timed out by now.
+  const { port } = encrypted.address() as AddressInfo; // Safe because the server listens on TCP.
   const slow = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
   slow.write('GET / HTTP/1.1\r\n');
   expect(await text(slow)).toContain('408');
@@ -149,7 +149,7 @@ it.each([
   encrypted.close();
 });
 
-it('a body comes in its order on a connection that is read anew', async () => {
+it('preserves body order when a connection is handed back to the server', async () => {
   const [encrypted, socket] = await overTls((request, response) => {
     void text(request).then((body) => response.end(body));
   });
@@ -165,27 +165,28 @@ it('a body comes in its order on a connection that is read anew', async () => {
   encrypted.close();
 });
 
-it('who takes too long for a head is cut off, also by a server that does not listen itself', async () => {
+it('times out slow request headers on a server that is handed its connections', async () => {
   const given = givenServer((_, response) => response.end(), 50);
   const listener = createListener((socket) => given.emit('connection', socket));
   listener.listen(0, '127.0.0.1');
   await once(listener, 'listening');
-  const socket = connect((listener.address() as AddressInfo).port, '127.0.0.1'); // as: it listens on TCP
+  // Safe because the server listens on TCP.
+  const socket = connect((listener.address() as AddressInfo).port, '127.0.0.1');
   socket.write('GET / HTTP/1.1\r\n');
   expect(await text(socket)).toContain('408');
   given.close();
   listener.close();
 });
 
-it('"100 Continue" comes when its answer has its turn', async () => {
+it('sends "100 Continue" only after the earlier responses', async () => {
   server.on('request', (request, response) => {
     request.resume().once('end', () => {
-      // The first answer comes last.
+      // The first response is produced last.
       if (request.url === '/first') setImmediate(() => response.end('first'));
       else response.end(Buffer.from('second'));
     });
   });
-  const { port } = server.address() as AddressInfo; // as: it listens on TCP
+  const { port } = server.address() as AddressInfo; // Safe because the server listens on TCP.
   const socket = connect(port, '127.0.0.1');
   const second =
     'POST /second HTTP/1.1\r\nHost: a\r\nConnection: close\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx';
@@ -195,7 +196,7 @@ it('"100 Continue" comes when its answer has its turn', async () => {
   expect(answers.match(/second/g)).toHaveLength(1);
 });
 
-it('of connections that keep too much together the one that has done so for longest is cut off', async () => {
+it('closes the longest-buffering connection when the shared buffer limit is exceeded', async () => {
   const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
   const answers: (() => void)[] = [];
   let onAsked = (): void => undefined;
@@ -204,7 +205,7 @@ it('of connections that keep too much together the one that has done so for long
     onAsked();
   };
   const [encrypted, first] = await overTls(hold, {}, new AllKept(150 * request.length));
-  const { port } = encrypted.address() as AddressInfo; // as: it listens on TCP
+  const { port } = encrypted.address() as AddressInfo; // Safe because the server listens on TCP.
   const asked = new Promise<void>((resolve) => (onAsked = resolve));
   first.write(request.repeat(100));
   await asked;

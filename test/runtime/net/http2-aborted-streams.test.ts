@@ -1,4 +1,4 @@
-// Clients of HTTP/2 that ask for something and take it back in the same breath.
+// Tests HTTP/2 clients that reset a stream immediately after opening it.
 import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { runApi, type RunningApi } from '../../store/etcd-server/running-api.js';
@@ -15,7 +15,7 @@ function frame(type: keyof typeof frameTypes, flags: number, stream: number, bod
 }
 
 const text = (value: string): string => String.fromCharCode(value.length) + value;
-/** POST over http (RFC 7541, appendix A, has the numbers of the names). */
+/** The HPACK headers of a POST over http. RFC 7541, appendix A, lists the static table indexes. */
 const post = (path: string): string => `\x83\x86\x01${text('a')}\x04${text(path)}`;
 const asGrpc = `\x0f\x10${text('application/grpc')}`;
 const expectContinue = `\x0f\x14${text('100-continue')}`;
@@ -34,7 +34,7 @@ it.each([
     () => running.api.metricsUrls[0]!,
     post('/metrics') + expectContinue,
   ],
-])('who leaves before the answer does no harm: %s', async (_, url, headers) => {
+])('survives a stream reset before the response: %s', async (_, url, headers) => {
   const socket = connect(Number(new URL(url()).port), '127.0.0.1');
   const endOfHeaders = 4;
   const acknowledged = 1;

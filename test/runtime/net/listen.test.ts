@@ -66,7 +66,7 @@ async function listen(
   return listening.urls;
 }
 
-/** The body, or the error's code. */
+/** Resolves to the response body or the error code. */
 function get(url: string, options: ConnectionOptions = {}): Promise<string> {
   const [, socketPath] = /^unixs?:\/\/(.*)$/.exec(url) ?? [];
   const ask = /^(https|unixs):/.test(url) ? httpsRequest : httpRequest;
@@ -86,14 +86,14 @@ function get(url: string, options: ConnectionOptions = {}): Promise<string> {
   });
 }
 
-describe('listening', () => {
-  it('serves one address plain and with TLS when both are asked for', async () => {
+describe('listener', () => {
+  it('serves plain HTTP and TLS on the same address when both are configured', async () => {
     const [port = 0] = await freePorts(1);
     const urls = await listen([`http://127.0.0.1:${port}`, `https://127.0.0.1:${port}`]);
     expect(await Promise.all(urls.map((url) => get(url)))).toEqual(['served', 'served']);
   });
 
-  it('serves socket files, over what a killed process left there', async () => {
+  it('serves Unix sockets and replaces a stale socket file', async () => {
     const [plain, secure] = [join(folder, 'a:1'), join(folder, 'b:1')];
     const killed = createNetServer();
     await new Promise<void>((resolve) => killed.listen(plain, resolve));
@@ -104,7 +104,7 @@ describe('listening', () => {
     killed.close();
   });
 
-  it('refuses what it cannot listen on, and leaves nothing open then', async () => {
+  it('rejects invalid listen URLs and leaves nothing open', async () => {
     const [port = 0] = await freePorts(1);
     const free = `http://127.0.0.1:${port}`;
     await expect(listen([free, `unix:///${'x'.repeat(107)}`])).rejects.toThrow('107 bytes');
@@ -118,7 +118,7 @@ describe('listening', () => {
     expect(await listen([free])).toEqual([free]);
   });
 
-  it('speaks the versions and ciphers it is told to', async () => {
+  it('uses only the configured TLS versions and ciphers', async () => {
     const [url = ''] = await listen(['https://127.0.0.1:0'], {
       tls: { ...tls, maxVersion: 'TLSv1.2', ciphers: 'ECDHE-ECDSA-AES256-GCM-SHA384' },
     });
@@ -127,7 +127,7 @@ describe('listening', () => {
     expect(await get(url, { ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' })).not.toBe('served');
   });
 
-  it('turns away a certificate that is not welcome, and says whom and why', async () => {
+  it('rejects a disallowed client certificate and reports the address and reason', async () => {
     const certificateOf = (commonName: string): ConnectionOptions => {
       const made = createClientCertificate(authority, 'ca', { commonName }, valid);
       return { cert: made.certificate, key: made.key };
@@ -147,7 +147,7 @@ describe('listening', () => {
     expect(rejected).toEqual(['127.0.0.1:port: CN=stranger is no friend']);
   });
 
-  it('is shown the authorities in between each time', async () => {
+  it('receives the intermediate CAs on every connection', async () => {
     const team = createIntermediate('team', { ...authority, commonName: 'ca' }, valid);
     const user = createClientCertificate(team, 'team', { commonName: 'eve' }, valid);
     const [url = ''] = await listen(['https://127.0.0.1:0'], {
@@ -156,14 +156,14 @@ describe('listening', () => {
         refusal: ({ issuerCertificate }) => (issuerCertificate ? undefined : 'who knows him?'),
       },
     });
-    // It remembers sessions.
+    // The agent caches TLS sessions.
     const agent = new Agent();
     const shown = { cert: user.certificate + team.certificate, key: user.key, agent };
     for (let times = 0; times < 3; times++) expect(await get(url, shown)).toBe('served');
   });
 });
 
-it('takes a long first request that comes together with the end of the greeting', async () => {
+it('accepts a large first request that arrives with the end of the handshake', async () => {
   const team = createIntermediate('team', { ...authority, commonName: 'ca' }, valid);
   const user = createClientCertificate(team, 'team', { commonName: 'eve' }, valid);
   const trusting = { ...tls, trustedCa: Buffer.from(ca), clientCertAuth: true };
@@ -183,8 +183,8 @@ it('takes a long first request that comes together with the end of the greeting'
     });
   });
   await new Promise<void>((resolve) => late.listen(0, '127.0.0.1', resolve));
-  const { port } = late.address() as AddressInfo; // as: it listens on TCP
-  // Longer than what Node reads first.
+  const { port } = late.address() as AddressInfo; // Safe because the server listens on TCP.
+  // The chain is longer than Node's first read.
   const cert = user.certificate + (team.certificate + ca).repeat(2);
   const answer = await new Promise((resolve) => {
     const options = { ca, cert, key: user.key, agent: false, method: 'POST' };
@@ -194,7 +194,7 @@ it('takes a long first request that comes together with the end of the greeting'
   late.close();
 });
 
-it('has the system ask silent clients whether they are there', async () => {
+it('enables TCP keepalive on client connections', async () => {
   const [url = ''] = await listen(['http://127.0.0.1:0'], { serve: (socket) => socket.write('a') });
   const port = Number(new URL(url).port);
   const client = connectTcp(port, '127.0.0.1');
@@ -203,14 +203,14 @@ it('has the system ask silent clients whether they are there', async () => {
   client.destroy();
 });
 
-it('cuts off who does not end his handshake', async () => {
+it('closes a connection whose handshake times out', async () => {
   const [url = ''] = await listen(['https://127.0.0.1:0'], { tls, handshakeMs: 1 });
   const socket = connectTcp(Number(new URL(url).port), '127.0.0.1');
   socket.write(Buffer.of(0x16, 3, 1));
   await once(socket.resume(), 'close');
 });
 
-it('of many handshakes some begin in a turn of the event loop', async () => {
+it('limits the handshakes started per event-loop iteration', async () => {
   let taken = 0;
   const [url = ''] = await listen(['https://127.0.0.1:0'], { opened: () => taken++ });
   const hello = await new Promise<Buffer>((resolve) => {
@@ -225,7 +225,7 @@ it('of many handshakes some begin in a turn of the event loop', async () => {
   const clients = Array.from({ length: 100 }, () =>
     connectTcp(Number(new URL(url).port), '127.0.0.1'),
   );
-  // Node takes in one a turn.
+  // Node accepts one connection per iteration.
   while (taken < clients.length) await new Promise(setImmediate);
   const answered = [0];
   const count = (): void => {

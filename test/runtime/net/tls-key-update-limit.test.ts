@@ -1,4 +1,4 @@
-// Node's clients cannot ask for new keys: the event that each of them causes stands for it.
+// Node's TLS client cannot send a KeyUpdate, so the test emits the event that one would cause.
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
@@ -6,7 +6,7 @@ import { expect, it } from '@jest/globals';
 import { createAuthority, createServerCertificate } from '../../../apiserver/pki/certificates.js';
 import { limitKeyChanges } from '../../../runtime/net/tls-key-update-limit.js';
 
-it('who changes the keys without end is cut off, and nobody else', async () => {
+it('closes only the connection that exceeds the TLS key update limit', async () => {
   const valid = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2040, 0) };
   const authority = createAuthority('test', valid);
   const made = createServerCertificate(authority, 'test', 'server', ['127.0.0.1'], valid);
@@ -14,10 +14,11 @@ it('who changes the keys without end is cut off, and nobody else', async () => {
   limitKeyChanges(server);
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const { port } = server.address() as AddressInfo; // as: it listens on TCP
+  const { port } = server.address() as AddressInfo; // Safe because the server listens on TCP.
   const join = async () => {
     const client = connect({ port, host: '127.0.0.1', rejectUnauthorized: false });
-    const [socket] = (await once(server, 'secureConnection')) as [TLSSocket]; // as: the event's
+    // Safe because the socket is the event's argument.
+    const [socket] = (await once(server, 'secureConnection')) as [TLSSocket];
     return { client: client.resume(), socket };
   };
   const [other, greedy] = [await join(), await join()];

@@ -47,12 +47,15 @@ describe('a listener that trusts an intermediate CA', () => {
     ['that CA', team, true],
     ['a sibling CA', sibling, false],
     ['the root CA', root, false],
-  ])('judges a client of %s, with and without its chain', async (_name, ca, isAccepted) => {
-    const url = await listen(serverOf(root), team.certificate);
-    const { cert, chain, key } = clientOf(ca);
-    expect(await connects(url, root.certificate, cert, key)).toBe(isAccepted);
-    expect(await connects(url, root.certificate, chain, key)).toBe(isAccepted);
-  });
+  ])(
+    'verifies a client certificate issued by %s, with and without its chain',
+    async (_name, ca, isAccepted) => {
+      const url = await listen(serverOf(root), team.certificate);
+      const { cert, chain, key } = clientOf(ca);
+      expect(await connects(url, root.certificate, cert, key)).toBe(isAccepted);
+      expect(await connects(url, root.certificate, chain, key)).toBe(isAccepted);
+    },
+  );
 });
 
 describe('an etcd client that trusts an intermediate CA', () => {
@@ -62,7 +65,7 @@ describe('an etcd client that trusts an intermediate CA', () => {
     ['the root CA', serverOf(root), false],
     ['that CA for another IP address', serverOf(team, ['127.0.0.2']), false],
     ['that CA for the placeholder SNI name', serverOf(team, ['etcd.invalid']), false],
-  ])('judges a server certificate of %s', async (_name, server, isAccepted) => {
+  ])('verifies a server certificate issued by %s', async (_name, server, isAccepted) => {
     const url = await listen(server, root.certificate);
     const { cert, key } = clientOf(root);
     expect(await connects(url, team.certificate, cert, key)).toBe(isAccepted);

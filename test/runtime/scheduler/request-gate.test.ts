@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { perTurnMax, Turnstile } from '../../../runtime/scheduler/request-gate.js';
 
-it('a thousand requests at once begin in many turns of the event loop, in their order', async () => {
+it('spreads 1,000 simultaneous requests over many event-loop iterations, in order', async () => {
   const turnstile = new Turnstile();
   const connection = {};
   const begun: number[] = [];
@@ -16,7 +16,7 @@ it('a thousand requests at once begin in many turns of the event loop, in their 
   expect(begun).toEqual(Array.from({ length: 1000 }, (_, i) => i));
 });
 
-it('who sends one request does not wait for the thousand of another', async () => {
+it('does not queue a single request behind 1,000 requests from another connection', async () => {
   const turnstile = new Turnstile();
   const greedy = {};
   let begun = 0;
@@ -29,7 +29,7 @@ it('who sends one request does not wait for the thousand of another', async () =
   expect(before).toBeLessThanOrEqual(perTurnMax + 1);
 });
 
-it('who sends a short request does not wait for the long ones of a thousand others', async () => {
+it('does not queue a small request behind large requests from other connections', async () => {
   const turnstile = new Turnstile();
   let begun = 0;
   for (let i = 0; i < 1000; i++) turnstile.enter({}, 50_000, () => begun++);
@@ -50,7 +50,7 @@ it('who sends a short request does not wait for the long ones of a thousand othe
   expect(order).toEqual(['short', 'long', 'last']);
 });
 
-it('of requests with long heads fewer begin in a turn', () => {
+it('starts fewer requests per iteration when their headers are large', () => {
   const turnstile = new Turnstile();
   let begun = 0;
   for (let i = 0; i < 1000; i++) turnstile.enter({}, 50_000, () => begun++);

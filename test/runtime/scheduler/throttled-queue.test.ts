@@ -1,9 +1,9 @@
-// Work that takes long, with a rest after each piece.
+// Tests the queue that pauses after each expensive task.
 import { expect, it } from '@jest/globals';
 import { RestingLine } from '../../../runtime/scheduler/throttled-queue.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 
-it('who has one piece of work does not wait for all those of another', async () => {
+it('does not run all tasks of one owner before the single task of another', async () => {
   const clock = new SteppedClock(0);
   const line = new RestingLine(clock);
   const done: string[] = [];

@@ -2,7 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { Slices } from '../../../runtime/scheduler/work-budget.js';
 
-it('who has little to do is not kept waiting by who has much', async () => {
+it('finishes short tasks before a long task that started earlier', async () => {
   const slices = new Slices();
   const done: string[] = [];
   const work = async (name: string, steps: number): Promise<void> => {
@@ -15,7 +15,7 @@ it('who has little to do is not kept waiting by who has much', async () => {
   expect(done).toEqual(['little', 'some', 'much']);
 });
 
-it('a turn has room for so much, however many want some', async () => {
+it('bounds the work per event-loop iteration regardless of the number of tasks', async () => {
   const slices = new Slices();
   let inTurn = 0;
   let most = 0;

@@ -3,8 +3,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { laterTurn, shareTurn } from '../../../runtime/scheduler/yield.js';
 
-describe('a later turn of the event loop', () => {
-  it('is given to one at a time', async () => {
+describe('yielding to a later event-loop iteration', () => {
+  it('resumes one waiter per iteration', async () => {
     const order: string[] = [];
     const others = (async () => {
       for (let count = 0; count < 8; count++) {
@@ -20,12 +20,12 @@ describe('a later turn of the event loop', () => {
     expect(order.join(' ')).toMatch(/^others.* a( others)+ b( others)+ c( others)*$/);
   });
 
-  it('is not the turn in which it is asked for, where sockets and files are read', async () => {
+  it('does not resume in the same iteration when called from an I/O callback', async () => {
     const turnsBefore = await new Promise<number>((resolve) => {
       readFile(import.meta.filename, () => {
         let turns = 0;
         const count = async (): Promise<void> => {
-          // The first immediate comes in this turn, the second one in the next.
+          // The first immediate runs in this iteration, and the second in the next.
           for (; turns < 9; turns++) await turn();
         };
         void count();
@@ -38,8 +38,8 @@ describe('a later turn of the event loop', () => {
   });
 });
 
-describe('a turn that small objects share', () => {
-  it('ends when they are together as much as a large one', async () => {
+describe('the per-iteration budget for small objects', () => {
+  it('yields when their total size reaches that of a large object', async () => {
     await turn();
     const begun: number[] = [];
     const all = Array.from({ length: 10 }, async (_, index) => {

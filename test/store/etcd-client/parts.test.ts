@@ -1,4 +1,4 @@
-// The parts of the etcd client that need no server.
+// Unit tests for the etcd client's components that need no server.
 import { expect, it, describe } from '@jest/globals';
 import { status } from '@grpc/grpc-js';
 import type { WatchEvent } from '../../../store/index.js';
@@ -21,23 +21,23 @@ const event = (modRevision: number, name = 'a'): WatchEvent => ({
   },
 });
 
-describe('the splitter of revisions', () => {
+describe('RevisionSplitter', () => {
   const plain = (batches: ReturnType<RevisionSplitter['add']>): string[] =>
     batches.map(({ revision, events }) => `${revision}:${events.length}`);
 
-  it('makes a batch of each revision of a response', () => {
+  it('returns one batch per revision', () => {
     const splitter = new RevisionSplitter();
     expect(plain(splitter.add([event(2), event(2, 'b'), event(4)], false))).toEqual(['2:2', '4:1']);
   });
 
-  it('holds a revision back until the fragment that ends it', () => {
+  it('buffers a revision until its last fragment', () => {
     const splitter = new RevisionSplitter();
     expect(plain(splitter.add([event(2), event(3)], true))).toEqual(['2:1']);
     expect(plain(splitter.add([event(3, 'b')], true))).toEqual([]);
     expect(plain(splitter.add([event(3, 'c'), event(5)], false))).toEqual(['3:3', '5:1']);
   });
 
-  it('forgets half a revision when the stream breaks', () => {
+  it('drops a partial revision when the stream fails', () => {
     const splitter = new RevisionSplitter();
     splitter.add([event(3)], true);
     splitter.reset();
@@ -55,12 +55,12 @@ it.each([
   ['3.10.0', true],
   ['3.3.27', false],
   ['', false],
-])('trusts what etcd %s says about progress: %s', (version, isTrusted) => {
+])('reports whether etcd %s has reliable progress responses: %s', (version, isTrusted) => {
   expect(answersProgress(version)).toBe(isTrusted);
 });
 
-describe('a failed call', () => {
-  it('is known by its text, whatever its code', () => {
+describe('gRPC error mapping', () => {
+  it('identifies an error by its message, regardless of the status code', () => {
     const { error } = failureOf({ code: status.UNKNOWN, details: 'etcdserver: too many requests' });
     expect(error.code).toBe('too-many-requests');
     expect(
@@ -68,7 +68,7 @@ describe('a failed call', () => {
     ).toBe('permission-denied');
   });
 
-  it('that never left was not carried out', () => {
+  it('treats a call that was never sent as not applied', () => {
     const details = 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1';
     expect(failureOf({ code: status.UNAVAILABLE, details })).toMatchObject({
       mayHaveRun: false,
@@ -86,11 +86,11 @@ describe('a failed call', () => {
     [status.DEADLINE_EXCEEDED, 'Deadline exceeded after 5.001s,LB pick: 0.001s,remote_addr=…'],
     [status.INTERNAL, 'Received RST_STREAM with code 2'],
     [status.CANCELLED, 'context canceled'],
-  ])('may have been carried out after all: %s %s', (code, details) => {
+  ])('treats the outcome as unknown: %s %s', (code, details) => {
     expect(failureOf({ code, details })).toMatchObject({ mayHaveRun: true, isPassing: true });
   });
 
-  it('of the wrong size, right or method is final', () => {
+  it('does not retry size, permission or unknown-method errors', () => {
     const tooLarge = 'grpc: received message larger than max (3000000 vs. 2097152)';
     for (const [code, details, expected] of [
       [status.RESOURCE_EXHAUSTED, tooLarge, 'request-too-large'],
@@ -106,7 +106,7 @@ describe('a failed call', () => {
   });
 });
 
-describe('the compacted revision', () => {
+describe('compaction revision search', () => {
   const search = async (found: CompactRevision, compacted: number, current: number) => {
     let asked = 0;
     const revision = await found.find(current, (at) => {
@@ -116,7 +116,7 @@ describe('the compacted revision', () => {
     return { revision, asked };
   };
 
-  it('is found by looking where history is kept, and costs one look while it stays', async () => {
+  it('finds the revision by binary search, and needs one read while it is unchanged', async () => {
     const found = new CompactRevision();
     expect(await search(found, 0, 1_000_000)).toEqual({ revision: 0, asked: 1 });
     expect((await search(found, 345_678, 1_000_000)).revision).toBe(345_678);
@@ -125,7 +125,7 @@ describe('the compacted revision', () => {
     expect((await search(found, 1_000_010, 1_000_010)).revision).toBe(1_000_010);
   });
 
-  it('is not looked for in an empty store', async () => {
+  it('makes no reads on an empty store', async () => {
     expect(await search(new CompactRevision(), 0, 1)).toEqual({ revision: 0, asked: 0 });
   });
 });
@@ -137,19 +137,19 @@ it.each([
   ['etcd', false, 'dns:etcd:2379', false],
   ['http://[::1]:2379', false, 'dns:[::1]:2379', false],
   ['unix:///run/etcd.sock', false, 'unix:/run/etcd.sock', false],
-])('reads the endpoint %s', (url, hasTls, target, isSecure) => {
+])('parses the endpoint %s', (url, hasTls, target, isSecure) => {
   expect(parseEndpoint(url, hasTls)).toEqual({ target, isSecure });
 });
 
 it.each(['', 'http://', 'http://a:b', 'http://etcd:2379/v3', 'http://a b'])(
-  'refuses %p as an endpoint',
+  'rejects %p as an endpoint',
   (url) => {
     expect(() => parseEndpoint(url, false)).toThrow(/etcd endpoint/);
   },
 );
 
-describe('the queue of a watch', () => {
-  it('folds marks of progress together and never drops events', async () => {
+describe('BatchQueue', () => {
+  it('coalesces progress batches and never drops events', async () => {
     const queue = new BatchQueue();
     for (const [revision, count] of [
       [2, 1],
@@ -168,7 +168,7 @@ describe('the queue of a watch', () => {
     expect(queue.sizeBytes).toBe(0);
   });
 
-  it('gives what it has before an error, and nothing more after an end', async () => {
+  it('drains before it throws an error, and is empty after a normal end', async () => {
     const failing = new BatchQueue();
     failing.push({ revision: 2, events: [event(2)] });
     failing.end(new Error('broken'));

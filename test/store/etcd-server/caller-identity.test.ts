@@ -23,8 +23,8 @@ afterAll(async () => {
   await running.close();
 });
 
-describe('calls while users and roles change', () => {
-  it('refuse who has no name from the switching on, also who asked before it', async () => {
+describe('calls during auth changes', () => {
+  it('are rejected without credentials once auth is enabled', async () => {
     const { auth } = running.member;
     const enabled = auth.enable();
     const puts = Array.from({ length: 20 }, () => client.call('etcdserverpb.KV/Put', { key }));
@@ -35,7 +35,7 @@ describe('calls while users and roles change', () => {
     for (const answer of answers) expect([undefined, 3]).toContain(answer.failure?.code);
   });
 
-  it('are made again with a token that is still good', async () => {
+  it('are retried if the token is still valid', async () => {
     const { auth } = running.member;
     const login = { name: 'alice', password: 'password' };
     const { token } = await client.ask('etcdserverpb.Auth/Authenticate', login);
@@ -49,7 +49,7 @@ describe('calls while users and roles change', () => {
     }
   });
 
-  it('are refused with one that is not', async () => {
+  it('are rejected if the token is invalid', async () => {
     const { failure } = await client.call('etcdserverpb.KV/Put', { key }, { token: 'x.1' });
     expect(failure).toEqual({ code: 16, details: 'etcdserver: invalid auth token' });
   });

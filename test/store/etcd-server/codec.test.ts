@@ -9,13 +9,14 @@ import { schema, type FieldRow } from '../../../store/etcd-server/schema.js';
 
 const file = new URL('../../../../schemas/etcd/rpc.json', import.meta.url);
 const root = protobuf.Root.fromJSON(
-  JSON.parse(readFileSync(file, 'utf8')) as protobuf.INamespace, // as: protobufjs's own JSON form
+  // Safe because the file is in protobufjs's JSON format.
+  JSON.parse(readFileSync(file, 'utf8')) as protobuf.INamespace,
   new protobuf.Root(),
 );
 
 type Struct = Record<string, unknown>;
 
-/** A value of the field, zero values left out: protobufjs writes whatever is set. */
+/** Generates non-zero values only, because protobufjs encodes every field that is set. */
 function valueOf(field: FieldRow, depth: number): fc.Arbitrary<unknown> {
   const one = ((): fc.Arbitrary<unknown> => {
     switch (field.kind) {
@@ -59,7 +60,7 @@ function messageOf(name: string, depth = 0): fc.Arbitrary<Struct> {
   return fc.record(shape, { requiredKeys: [] });
 }
 
-/** What protobufjs takes: 64-bit numbers as its Long. */
+/** Converts bigints to the Long type that protobufjs expects. */
 function forProtobufjs(value: unknown): unknown {
   if (typeof value === 'bigint') return Long.fromBigInt(BigInt.asIntN(64, value));
   if (value instanceof Uint8Array) return value;
@@ -90,7 +91,7 @@ describe('the codec', () => {
     );
   });
 
-  it('fills in what was not on the wire, but not what lies in a oneof', () => {
+  it('fills in defaults for absent fields, except in a oneof', () => {
     const compare = messageType('etcdserverpb.Compare');
     expect(compare.decode(new Uint8Array())).toEqual({
       result: 0,
@@ -106,14 +107,14 @@ describe('the codec', () => {
     });
   });
 
-  it('keeps an enum value it does not know, and skips fields it does not know', () => {
+  it('preserves unknown enum values and skips unknown fields', () => {
     const range = messageType('etcdserverpb.RangeRequest');
     expect(range.decode(Uint8Array.of(0x30, 99))).toMatchObject({ sort_target: 99 });
     const unknown = Uint8Array.of(0xfa, 0x07, 2, 1, 1, 0xf8, 0x07, 0x80, 0x01, 0x18, 5);
     expect(range.decode(unknown)).toMatchObject({ limit: 5 });
   });
 
-  it('rounds counters beyond 2^53 and keeps identities exact', () => {
+  it('rounds counters above 2^53 and keeps IDs exact', () => {
     const grant = messageType('etcdserverpb.LeaseGrantRequest');
     const most = Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f);
     const bytes = Buffer.concat([Uint8Array.of(0x08), most, Uint8Array.of(0x10), most]);
@@ -121,20 +122,20 @@ describe('the codec', () => {
     expect(() => grant.encode({ TTL: 2 ** 60 })).toThrow('counter out of range');
   });
 
-  it('refuses bytes that end early or are no message', () => {
+  it('rejects truncated or malformed input', () => {
     const put = messageType('etcdserverpb.PutRequest');
     for (const bytes of [[0x0a], [0x0a, 5, 1], [0x0b], [0x18, 0x80], [0xff, 0xff, 0xff, 0xff]])
       expect(() => put.decode(Uint8Array.from(bytes))).toThrow(/^proto: /);
     expect(() => put.decode(new Uint8Array(12).fill(0xff))).toThrow('proto: integer overflow');
   });
 
-  it('encodes on after a message that could not be encoded', () => {
+  it('recovers after an encoding error', () => {
     const member = messageType('etcdserverpb.MemberRemoveRequest');
     expect(() => untypedMessage(member.name).encode({ ID: 5 })).toThrow('ID: uint64 expected');
     expect(member.encode({ ID: 5n }).toString('hex')).toBe('0805');
   });
 
-  it('knows both ends of a call', () => {
+  it('resolves the request type and streaming mode of a method', () => {
     const watch = methodType('etcdserverpb.Watch/Watch');
     expect(watch).toMatchObject({
       path: '/etcdserverpb.Watch/Watch',
@@ -145,13 +146,15 @@ describe('the codec', () => {
   });
 });
 
-/** Without its package; authpb.Permission.Type has a name of its own in the table. */
+/**
+ * Returns the type name without its package. The table calls authpb.Permission.Type PermissionType.
+ */
 function nameOf({ resolvedType, type }: protobuf.Field): string {
   const name = resolvedType?.fullName.split('.').at(-1) ?? type;
   return name === 'Type' ? 'PermissionType' : name;
 }
 
-describe('the table of messages', () => {
+describe('the message table', () => {
   it.each(etcdMessages)('has %s as etcd declares it', (name) => {
     const declared = root.lookupType(name).fieldsArray.map((field) => ({
       name: field.name,
@@ -191,8 +194,8 @@ describe('the table of messages', () => {
   });
 });
 
-describe('a message with long lists', () => {
-  it('has the same bytes when it is encoded in many turns', async () => {
+describe('chunked encoding', () => {
+  it('produces the same bytes as encoding in one step', async () => {
     const kvs = Array.from({ length: 2_500 }, (_, index) => ({
       key: Buffer.from(`key ${index}`),
       mod_revision: index,

@@ -1,5 +1,5 @@
-// The same random requests, one after the other, to a real etcd and to ours: the answers must be alike, but for the ids
-// of cluster and member. A failure prints the requests that lead to it.
+// Sends the same random requests to a real etcd and to frontdesk. The responses must be equal
+// except for the cluster and member IDs. A failure prints the preceding requests.
 import { expect, it } from '@jest/globals';
 import type { Partially } from '../../../store/etcd-server/codec.js';
 import type { Methods, RequestOp, WatchResponse } from '../../../store/etcd-server/messages.js';
@@ -27,7 +27,7 @@ function randomOf(seed: number): () => number {
 
 class Requests {
   readonly #random: () => number;
-  /** Guess of the store's revision, so that most reads of the past find something. */
+  /** An estimate of the store's revision, so that most historical reads succeed. */
   revision = 1;
 
   constructor(seed: number) {
@@ -101,7 +101,9 @@ class Requests {
     };
   }
 
-  /** Of two things wrong with a put, etcd names another one outside a txn than inside. */
+  /**
+   * Avoids a put with two errors, because etcd reports a different one outside a txn than inside.
+   */
   #plainPut(): Partially<Methods['etcdserverpb.KV/Put'][0]> {
     const put = this.#put();
     const keeps = (put.ignore_value ?? false) || (put.ignore_lease ?? false);
@@ -131,7 +133,9 @@ class Requests {
     return { key: this.#key(), range_end: this.#end(), prev_kv: this.#chance(0.5) };
   }
 
-  /** etcd takes a put and an open-ended delete of the same key for no collision: its check reads the end as a key. */
+  /**
+   * Avoids open-ended deletes. etcd's duplicate check reads `\0` as a key and misses the overlap.
+   */
   #boundedDelete(): Partially<Methods['etcdserverpb.KV/DeleteRange'][0]> {
     const request = this.#delete();
     return request.range_end?.[0] === 0 ? { ...request, range_end: Buffer.alloc(0) } : request;
@@ -176,7 +180,10 @@ class Requests {
   }
 }
 
-/** Ids and terms are each server's own; etcd keeps a lease's keys and equal leases in no order; seconds run. */
+/**
+ * Fields that differ between servers. Lease lists are unordered, and remaining TTLs depend on
+ * timing.
+ */
 const ownFields = ['cluster_id', 'member_id', 'raft_term', 'hash_revision'];
 const unordered = ['keys', 'leases'];
 
@@ -242,9 +249,9 @@ async function history(client: RawClient, from: number, to: number): Promise<unk
   return events;
 }
 
-describeWithEtcd('a real etcd and ours', () => {
+describeWithEtcd('a real etcd and frontdesk', () => {
   it.each([1, 2, 3])(
-    'answer alike to random requests (seed %i)',
+    'respond identically to random requests (seed %i)',
     async (seed) => {
       await withBoth(async (etcd, ours) => {
         await play(seed, 500, etcd, ours);
@@ -252,7 +259,7 @@ describeWithEtcd('a real etcd and ours', () => {
         const { header } = await etcd.ask('etcdserverpb.KV/Put', { key: Buffer.from('last') });
         await ours.ask('etcdserverpb.KV/Put', { key: Buffer.from('last') });
         const { compact_revision } = await etcd.ask('etcdserverpb.Maintenance/HashKV', {});
-        // A delete at the compacted revision itself is kept from 3.4.34 on.
+        // etcd keeps a delete at the compaction revision only from 3.4.34 on.
         const from = Math.max(1, compact_revision + 1);
         const now = header?.revision ?? 0;
         expect(await history(ours, from, now)).toEqual(await history(etcd, from, now));

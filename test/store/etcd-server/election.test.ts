@@ -32,8 +32,8 @@ const valueOf = async (name: string): Promise<string> => {
   return text(kv?.value);
 };
 
-describe('elections', () => {
-  it('are won one after the other', async () => {
+describe('Election service', () => {
+  it('elects candidates in order', async () => {
     const first = await campaign('e', 'one');
     expect(text(first.key)).toBe(`e/${first.lease.toString(16)}`);
     expect(await valueOf('e')).toBe('one');
@@ -46,26 +46,23 @@ describe('elections', () => {
     const late = { leader: first, value: bytes('late') };
     const { failure } = await client.call('v3electionpb.Election/Proclaim', late);
     expect(failure).toEqual({ code: 2, details: 'election: not leader' });
-    // Resigning twice is no failure, and takes nothing from the next leader.
+    // A second resign succeeds and does not affect the next leader.
     await client.ask('v3electionpb.Election/Resign', { leader: first });
     expect(await valueOf('e')).toBe('two');
     await client.ask('v3electionpb.Election/Resign', { leader });
   });
 
-  it('have no leader before somebody leads', async () => {
+  it('reports no leader before the first campaign', async () => {
     const { failure } = await client.call('v3electionpb.Election/Leader', { name: bytes('none') });
     expect(failure).toEqual({ code: 2, details: 'election: no leader' });
   });
 
-  it.each(['Proclaim', 'Resign'] as const)(
-    '%s needs to know of which leadership',
-    async (method) => {
-      const { failure } = await client.call(`v3electionpb.Election/${method}`, {});
-      expect(failure).toEqual({ code: 2, details: '"leader" field must be provided' });
-    },
-  );
+  it.each(['Proclaim', 'Resign'] as const)('%s requires the leader field', async (method) => {
+    const { failure } = await client.call(`v3electionpb.Election/${method}`, {});
+    expect(failure).toEqual({ code: 2, details: '"leader" field must be provided' });
+  });
 
-  it('are not won by who lost the lease while waiting', async () => {
+  it('fails a campaign whose lease is revoked while it waits', async () => {
     const first = await campaign('w', 'one');
     const ID = await lease();
     const request = { name: bytes('w'), lease: ID, value: bytes('two') };
@@ -77,7 +74,7 @@ describe('elections', () => {
     expect((await waiting).failure).toEqual({ code: 2, details: 'election: not leader' });
   });
 
-  it('end with the lease, whoever has proclaimed meanwhile', async () => {
+  it('keeps the lease on a proclaim without one, so revoking it ends the leadership', async () => {
     const leader = await campaign('p', 'one');
     const { lease: ID, ...withoutLease } = leader;
     const proclaimed = { leader: withoutLease, value: bytes('uno') };
@@ -88,7 +85,7 @@ describe('elections', () => {
     expect(failure).toEqual({ code: 2, details: 'election: no leader' });
   });
 
-  it('proclaim anew when who leads campaigns again', async () => {
+  it('updates the value when the leader campaigns again', async () => {
     const ID = await lease();
     const request = { name: bytes('again'), lease: ID };
     await client.ask('v3electionpb.Election/Campaign', { ...request, value: bytes('a') });
@@ -96,7 +93,7 @@ describe('elections', () => {
     expect(await valueOf('again')).toBe('b');
   });
 
-  it('can be observed from before the first leader on', async () => {
+  it('streams leader changes to an observer that started before the first leader', async () => {
     const stream = client.stream('v3electionpb.Election/Observe');
     stream.send({ name: bytes('o') });
     stream.halfClose();
@@ -111,7 +108,7 @@ describe('elections', () => {
     await stream.cancel();
   });
 
-  it('work together with clients that elect by keys of their own', async () => {
+  it('works with clients that implement elections with their own keys', async () => {
     const etcd3 = new Etcd3({ hosts: running.url });
     const election = etcd3.election('c', 60);
     const ours = election.campaign('theirs');

@@ -13,7 +13,7 @@ afterAll(() => running.close());
 
 const key = base64('foo');
 
-/** Lines of a stream as they come; the request's body stays open until `end`. */
+/** Opens a streaming call and reads its response line by line. The request body stays open. */
 async function open(path: string, first: unknown, base = url, authorization = '') {
   const sent = request(`${base}${path}`, { method: 'POST', headers: { authorization } });
   sent.write(JSON.stringify(first));
@@ -40,7 +40,7 @@ async function open(path: string, first: unknown, base = url, authorization = ''
 }
 
 describe('the JSON gateway', () => {
-  it('answers as etcd’s does: names of the .proto, 64 bits as text, zeros left out', async () => {
+  it('uses .proto field names, encodes 64-bit integers as strings and omits zero values', async () => {
     const { clusterId, memberId } = running.member.header();
     const header = { cluster_id: String(clusterId), member_id: String(memberId), raft_term: '2' };
     const put = await post(url, '/v3/kv/put', { key, value: base64('bar') });
@@ -53,7 +53,7 @@ describe('the JSON gateway', () => {
     expect(missing.body).toEqual({ header: { ...header, revision: '2' } });
   });
 
-  it('takes either form of names, numbers and enums, and skips what it does not know', async () => {
+  it('accepts both forms of names, numbers and enums, and ignores unknown fields', async () => {
     const forms = [
       { range_end: 'AA==', sort_order: 'DESCEND', sort_target: 'MOD', limit: '1' },
       { rangeEnd: 'AA', sortOrder: 2, sortTarget: 2, limit: 1, unknown: { x: [1] } },
@@ -65,11 +65,11 @@ describe('the JSON gateway', () => {
     }
   });
 
-  it('answers below its former path, too', async () => {
+  it('serves the legacy /v3beta prefix', async () => {
     expect((await post(url, '/v3beta/kv/range', { key })).status).toBe(200);
   });
 
-  it('keeps all digits of a number', async () => {
+  it('preserves all digits of a 64-bit integer', async () => {
     const body = '{ "TTL": 60, "ID": 7587862094384925707 }';
     const grant = await post(url, '/v3/lease/grant', body);
     expect(grant.body).toMatchObject({ ID: '7587862094384925707', TTL: '60' });
@@ -117,14 +117,14 @@ describe('the JSON gateway', () => {
     ['/v3/maintenance/downgrade', {}, 400, 3, 'wrong downgrade target version format'],
     ['/v3/nothing', {}, 404, 5, 'Not Found'],
     ['/v3/__proto__', {}, 404, 5, 'Not Found'],
-  ])('%s %j is refused', async (path, body, status, code, text) => {
+  ])('rejects %s %j', async (path, body, status, code, text) => {
     const answer = await post(url, path, body);
     expect(answer).toMatchObject({ status, body: { code } });
     expect(answer.body['error']).toContain(text);
     expect(answer.body['message']).toBe(answer.body['error']);
   });
 
-  it('answers to POST alone', async () => {
+  it('accepts only POST', async () => {
     const response = await fetch(`${url}/v3/kv/range`);
     expect({ status: response.status, allow: response.headers.get('allow') }).toEqual({
       status: 405,
@@ -138,7 +138,7 @@ describe('the JSON gateway', () => {
     expect([...new Set(Object.values(gatewayPaths))].sort()).toEqual(wanted.sort());
   });
 
-  it('refuses a body that is too big, and says so', async () => {
+  it('rejects an oversized body', async () => {
     const value = 'A'.repeat(3 * 2 ** 20);
     const big = await post(url, '/v3/kv/put', { key, value });
     expect(big).toMatchObject({ status: 429, body: { code: 8 } });
@@ -146,7 +146,7 @@ describe('the JSON gateway', () => {
     expect(over.body['error']).toBe('etcdserver: request is too large');
   });
 
-  it('streams a watch, a line an answer, and takes further requests meanwhile', async () => {
+  it('streams a watch as JSON lines and accepts further requests on it', async () => {
     const watch = await open('/v3/watch', { create_request: { key: base64('w') } });
     expect(await watch.next()).toMatchObject({ result: { created: true } });
     await post(url, '/v3/kv/put', { key: base64('w'), value: base64('1') });
@@ -160,7 +160,7 @@ describe('the JSON gateway', () => {
     watch.close();
   });
 
-  it('ends a stream with what went wrong', async () => {
+  it('ends a failed stream with an error line', async () => {
     const stream = await open('/v3/lease/keepalive', { ID: '12345' });
     expect(await stream.next()).toMatchObject({ result: { ID: '12345' } });
     stream.send({ ID: 'x' });
@@ -177,8 +177,8 @@ describe('the JSON gateway', () => {
   });
 });
 
-describe('users on the gateway', () => {
-  it('prints a long answer in pieces, as it would at once', async () => {
+describe('gateway streaming and authentication', () => {
+  it('streams a large response with the same content as a small one', async () => {
     const request_put = (at: number) => ({
       request_put: { key: base64(`many/${String(at)}`), value: base64('x'.repeat(at)) },
     });
@@ -197,7 +197,7 @@ describe('users on the gateway', () => {
     expect(body).toHaveProperty('responses.9.response_range.kvs', kvs);
   });
 
-  it('says who calls by a token', async () => {
+  it('authenticates the caller by token', async () => {
     const own = await runApi();
     try {
       const ask = (path: string, body: unknown, token?: string) =>

@@ -17,7 +17,7 @@ async function get(path: string, base = running.url): Promise<{ status: number; 
   return { status: response.status, text: await response.text() };
 }
 
-/** The lines of a metric. */
+/** Returns the sample lines of a metric. */
 async function values(name: string): Promise<string[]> {
   const { text } = await get('/metrics');
   return text
@@ -25,7 +25,7 @@ async function values(name: string): Promise<string[]> {
     .filter((line) => line.startsWith(`${name} `) || line.startsWith(`${name}{`));
 }
 
-describe('pages about a member', () => {
+describe('health endpoints', () => {
   it.each([
     ['/version', 200, '{"etcdserver":"3.6.14","etcdcluster":"3.6.0","storage":"3.6.0"}'],
     ['/health', 200, '{"health":"true","reason":""}'],
@@ -47,7 +47,7 @@ describe('pages about a member', () => {
     expect(await get(path)).toEqual({ status, text });
   });
 
-  it('have Go’s place for variables', async () => {
+  it('serve /debug/vars', async () => {
     const { status, text } = await get('/debug/vars');
     const memberId = running.member.header().memberId.toString(16);
     expect({ status, variables: JSON.parse(text) as unknown }).toMatchObject({
@@ -56,12 +56,12 @@ describe('pages about a member', () => {
     });
   });
 
-  it('are not for posting', async () => {
+  it('reject POST', async () => {
     const response = await fetch(`${running.url}/health`, { method: 'POST' });
     expect(response.status).toBe(405);
   });
 
-  it('are all there is on the metrics URLs', async () => {
+  it('are served on the metrics URLs, without the gateway', async () => {
     const [base = ''] = running.api.metricsUrls;
     expect((await get('/health', base)).status).toBe(200);
     expect((await get('/metrics', base)).text).toContain('etcd_server_has_leader 1');
@@ -69,7 +69,7 @@ describe('pages about a member', () => {
     expect(gateway.status).toBe(404);
   });
 
-  it('tell of alarms, unless they are told not to look', async () => {
+  it('report alarms unless they are excluded', async () => {
     const { memberId } = running.member.header();
     const alarm = { memberId, alarm: 'nospace' } as const;
     await running.member.maintenance.activateAlarm(alarm);
@@ -88,12 +88,12 @@ describe('pages about a member', () => {
     await running.member.maintenance.deactivateAlarm(corrupt);
   });
 
-  it('tell of a leader that is missing', async () => {
-    // The member as it is, seen without its leader.
+  it('report a missing leader', async () => {
+    // The same member, but reporting no leader.
     const node: StoreNode = Object.create(running.member, {
       hasLeader: { value: false },
       storeFor: { value: () => running.member.storeFor() },
-    }) as StoreNode; // as: its prototype is one
+    }) as StoreNode; // Safe because its prototype is the member.
     const page = await statusPage(node, '/health', new URLSearchParams());
     expect(page).toMatchObject({
       status: 503,
@@ -105,7 +105,7 @@ describe('pages about a member', () => {
 });
 
 describe('metrics', () => {
-  it('have etcd’s names, and follow what happens', async () => {
+  it('use etcd’s names and reflect activity', async () => {
     expect(await values('etcd_server_is_leader')).toEqual(['etcd_server_is_leader 1']);
     expect(await values('etcd_server_version')).toEqual([
       'etcd_server_version{server_version="3.6.14"} 1',

@@ -1,4 +1,4 @@
-// Clients that begin HTTP/2 as no library does: see store/etcd-server/http2-authority-fix.ts.
+// Tests unusual frame sequences at the start of an HTTP/2 connection.
 import { once } from 'node:events';
 import { readFile, rm } from 'node:fs/promises';
 import { Duplex } from 'node:stream';
@@ -16,7 +16,7 @@ const settingsAck = Buffer.from([0, 0, 0, 4, 1, 0, 0, 0, 0]);
 const ping = Buffer.from([0, 0, 8, 6, 0, 0, 0, 0, 0, ...Buffer.from('12345678')]);
 const unknown = Buffer.from([0, 0, 0, 11, 0, 0, 0, 0, 0]);
 
-it('settings may be answered before they were seen', async () => {
+it('accepts a SETTINGS ACK that is sent before the server’s SETTINGS arrive', async () => {
   const tls = await makeEtcdTls();
   const [cert, key] = await Promise.all([readFile(tls.server.cert), readFile(tls.server.key)]);
   const member = await openMember({ onFatal: () => undefined });
@@ -28,11 +28,12 @@ it('settings may be answered before they were seen', async () => {
   const port = Number(new URL(api.urls[0] ?? '').port);
   for (let i = 0; i < 10; i++) {
     const client = connect({ port, ALPNProtocols: ['h2'], rejectUnauthorized: false });
-    // All of it is sent with the end of the handshake.
+    // These frames are sent together with the end of the handshake.
     client.write(Buffer.concat([preface, settings, settingsAck, ping]));
     let heard = Buffer.alloc(0);
     while (!heard.includes('12345678')) {
-      const [bytes] = (await once(client, 'data')) as [Buffer]; // as: a stream of bytes
+      // Safe because the stream emits Buffers.
+      const [bytes] = (await once(client, 'data')) as [Buffer];
       heard = Buffer.concat([heard, bytes]);
     }
     client.destroy();
@@ -42,7 +43,7 @@ it('settings may be answered before they were seen', async () => {
   await rm(tls.folder, { recursive: true, force: true });
 });
 
-it('what came before is not looked at again for each byte', async () => {
+it('does not rescan earlier frames for each new byte', async () => {
   const stream = new Duplex({
     read: () => undefined,
     write(_, __, done) {
@@ -61,7 +62,7 @@ it('what came before is not looked at again for each byte', async () => {
   stream.push(Buffer.concat([settings, settingsAck, ping]));
   await setImmediate();
   expect(isReady).toBe(true);
-  const bytes = stream.read() as Buffer; // as: a stream of bytes
+  const bytes = stream.read() as Buffer; // Safe because the stream emits Buffers.
   expect(bytes).toHaveLength(
     preface.length + (frames + 1_000) * unknown.length + settings.length + ping.length,
   );

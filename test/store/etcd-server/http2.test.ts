@@ -1,5 +1,4 @@
-// curl asks for HTTP/2 wherever TLS offers it, and a proxy sends gRPC and plain requests down one connection: what counts
-// is the content type of each request.
+// Tests routing by content type when gRPC and plain requests share an HTTP/2 connection.
 import { readFile, rm } from 'node:fs/promises';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -16,7 +15,7 @@ let ca: Buffer;
 let member: Member;
 let api: EtcdApi;
 let session: ClientHttp2Session;
-/** Failures that nobody foresaw. */
+/** Unexpected errors that the server reported. */
 const reports: unknown[] = [];
 const [url, metricsUrl] = [() => api.urls[0]!, () => api.metricsUrls[0]!];
 
@@ -78,14 +77,14 @@ const post = (path: string, type = 'application/json'): Record<string, string> =
 });
 
 describe('HTTP/2 over TLS', () => {
-  it.each(['/health', '/metrics', '/version', '/readyz'])('answers %s', async (path) => {
+  it.each(['/health', '/metrics', '/version', '/readyz'])('serves %s', async (path) => {
     expect((await ask(session, { ':path': path })).status).toBe(200);
     const alone = connect(metricsUrl(), { ca });
     expect((await ask(alone, { ':path': path })).status).toBe(200);
     alone.close();
   });
 
-  it('carries the gateway, pages and gRPC on one connection', async () => {
+  it('serves the gateway and gRPC on one connection', async () => {
     const key = base64('one');
     const put = await ask(session, post('/v3/kv/put'), JSON.stringify({ key, value: key }));
     expect(put.status).toBe(200);
@@ -100,7 +99,7 @@ describe('HTTP/2 over TLS', () => {
     expect(refused.status).toBe(400);
   });
 
-  it('a client that leaves in the middle of its body is no failure of the server', async () => {
+  it('reports no error when a client disconnects during its request body', async () => {
     const leaving = connect(url(), { ca });
     leaving.on('error', () => undefined);
     const stream = leaving.request(post('/v3/kv/put'));
@@ -112,7 +111,7 @@ describe('HTTP/2 over TLS', () => {
     expect(reports).toEqual([]);
   });
 
-  it('streams a watch, and serves gRPC clients as before', async () => {
+  it('streams a gateway watch while serving gRPC clients', async () => {
     const stream = session.request(post('/v3/watch', 'application/x-www-form-urlencoded'));
     stream.write(JSON.stringify({ create_request: { key: base64('seen') } }));
     const lines: string[] = [];

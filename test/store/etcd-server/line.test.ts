@@ -1,4 +1,4 @@
-// The line in which locks and elections stand, over a store in memory: what is waited for and told while history is forgotten.
+// Tests the lock and election queue on an in-memory store, including its behavior under compaction.
 import { describe, expect, it } from '@jest/globals';
 import { leadersOf, type Leader } from '../../../store/etcd-server/services/election-observe.js';
 import { leave, standInLine, type Place } from '../../../store/etcd-server/services/lock-queue.js';
@@ -13,7 +13,7 @@ function open() {
   return {
     store,
     end,
-    /** With a lease of its own. */
+    /** Joins the queue with a new lease. */
     join: async (value: string, signal = end.signal): Promise<Place | undefined> => {
       const { id } = await store.grantLease(60);
       return standInLine(store, { name, lease: id, value: bytes(value) }, signal);
@@ -21,10 +21,11 @@ function open() {
     proclaim: (place: Place | undefined, value: string) =>
       store.txn({
         compare: [],
-        success: [{ type: 'put', key: place!.key, value: bytes(value), ignoreLease: true }], // it leads
+        // Safe because the entry is the leader.
+        success: [{ type: 'put', key: place!.key, value: bytes(value), ignoreLease: true }],
         failure: [],
       }),
-    /** As soon as there are so many. */
+    /** Resolves when the queue has this length. */
     lengthWhen: async (length: number): Promise<void> => {
       for (;;) {
         const { count } = await store.range({ key: bytes('e/'), end: bytes('e0') });
@@ -40,8 +41,8 @@ async function next(leaders: AsyncGenerator<Leader, void>): Promise<string> {
   return Buffer.from(value?.kv.value ?? []).toString();
 }
 
-describe('who leads', () => {
-  it('is told value by value, however slowly somebody listens', async () => {
+describe('observeLeaders', () => {
+  it('yields every value to a slow observer', async () => {
     const { store, end, join, proclaim, lengthWhen } = open();
     const leaders = leadersOf(store, name, end.signal);
     const told = next(leaders);
@@ -51,7 +52,7 @@ describe('who leads', () => {
     const waiting = join('two');
     await lengthWhen(2);
     await proclaim(first, 'eins');
-    await leave(store, first!); // it leads
+    await leave(store, first!); // Safe because the entry is the leader.
     const second = await waiting;
     await proclaim(second, 'dos');
     for (const value of ['uno', 'eins', 'two', 'dos']) expect(await next(leaders)).toBe(value);
@@ -60,7 +61,7 @@ describe('who leads', () => {
     expect(await last).toEqual({ done: true, value: undefined });
   });
 
-  it('is told as of now when what came before is forgotten, and once', async () => {
+  it('skips to the current value after a compaction, without duplicates', async () => {
     const { store, end, join, proclaim } = open();
     const first = await join('one');
     const leaders = leadersOf(store, name, end.signal);
@@ -75,18 +76,18 @@ describe('who leads', () => {
   });
 });
 
-describe('a place in line', () => {
-  it('is waited for while history is forgotten', async () => {
+describe('a queue entry', () => {
+  it('keeps waiting across compactions', async () => {
     const { store, join, proclaim, lengthWhen } = open();
     const first = await join('one');
     const waiting = join('two');
     await lengthWhen(2);
     for (const value of ['a', 'b']) await store.compact((await proclaim(first, value)).revision);
-    await leave(store, first!); // it leads
+    await leave(store, first!); // Safe because the entry is the leader.
     expect(await waiting).toBeDefined();
   });
 
-  it('that is given up wakes nobody who stands ahead, and is left once', async () => {
+  it('is removed on cancellation, and a stale release does not remove another entry', async () => {
     const { store, join, lengthWhen } = open();
     const first = await join('one');
     const impatient = new AbortController();
@@ -100,11 +101,11 @@ describe('a place in line', () => {
     impatient.abort();
     await refused;
     await lengthWhen(2);
-    await leave(store, first!); // it leads
+    await leave(store, first!); // Safe because the entry is the leader.
     const leader = await third;
     expect(leader).toBeDefined();
-    await leave(store, first!); // it led
-    await leave(store, { key: leader!.key, since: 1 }); // it leads
+    await leave(store, first!); // Safe because the entry was the leader.
+    await leave(store, { key: leader!.key, since: 1 }); // Safe because the entry is the leader.
     await lengthWhen(1);
   });
 });

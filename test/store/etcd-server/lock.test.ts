@@ -19,7 +19,7 @@ async function lease(): Promise<bigint> {
   return (await client.ask('etcdserverpb.Lease/LeaseGrant', { TTL: 60 })).ID;
 }
 
-/** Keys under a name, oldest first, as soon as there are `count`. */
+/** Waits until there are `count` keys under a name and returns them, oldest first. */
 async function lineWhen(name: string, count: number): Promise<string[]> {
   for (;;) {
     const range = { key: bytes(`${name}/`), range_end: bytes(`${name}0`) };
@@ -33,8 +33,8 @@ async function lineWhen(name: string, count: number): Promise<string[]> {
   }
 }
 
-describe('locks', () => {
-  it('go round in the order they were asked for', async () => {
+describe('Lock service', () => {
+  it('grants a lock in request order', async () => {
     const leases = [await lease(), await lease(), await lease()];
     const order: number[] = [];
     const locks = [];
@@ -56,14 +56,14 @@ describe('locks', () => {
     }
   });
 
-  it('are taken again at once with the same lease', async () => {
+  it('grants a lock again immediately to the same lease', async () => {
     const ID = await lease();
     const first = await client.ask('v3lockpb.Lock/Lock', { name: bytes('again'), lease: ID });
     const second = await client.ask('v3lockpb.Lock/Lock', { name: bytes('again'), lease: ID });
     expect(second.key).toEqual(first.key);
   });
 
-  it('fall with the lease', async () => {
+  it('releases a lock when its lease is revoked', async () => {
     const [holder, waiter] = [await lease(), await lease()];
     await client.ask('v3lockpb.Lock/Lock', { name: bytes('f'), lease: holder });
     const waiting = client.ask('v3lockpb.Lock/Lock', { name: bytes('f'), lease: waiter });
@@ -72,7 +72,7 @@ describe('locks', () => {
     expect(Buffer.from((await waiting).key).toString()).toBe(`f/${waiter.toString(16)}`);
   });
 
-  it('are refused to who lost the lease while waiting', async () => {
+  it('fails a waiter whose lease is revoked', async () => {
     const [holder, waiter] = [await lease(), await lease()];
     const { key } = await client.ask('v3lockpb.Lock/Lock', { name: bytes('g'), lease: holder });
     const waiting = client.call('v3lockpb.Lock/Lock', { name: bytes('g'), lease: waiter });
@@ -83,7 +83,7 @@ describe('locks', () => {
     expect((await waiting).failure).toEqual(failure);
   });
 
-  it('leave the line when the caller gives up', async () => {
+  it('removes a waiter from the queue when it cancels', async () => {
     const [holder, waiter] = [await lease(), await lease()];
     await client.ask('v3lockpb.Lock/Lock', { name: bytes('c'), lease: holder });
     const impatient = new RawClient(running.url);
@@ -96,14 +96,14 @@ describe('locks', () => {
     impatient.close();
   });
 
-  it('grant a lease to who has none', async () => {
+  it('grants a lease if the request has none', async () => {
     const { key } = await client.ask('v3lockpb.Lock/Lock', { name: bytes('n') });
     const ID = BigInt(`0x${Buffer.from(key).toString().slice(2)}`);
     const { grantedTTL } = await client.ask('etcdserverpb.Lease/LeaseTimeToLive', { ID });
     expect(grantedTTL).toBe(60);
   });
 
-  it('need a lease that is there', async () => {
+  it('rejects an unknown lease', async () => {
     const { failure } = await client.call('v3lockpb.Lock/Lock', { name: bytes('x'), lease: 99n });
     expect(failure).toEqual({ code: 5, details: 'etcdserver: requested lease not found' });
   });

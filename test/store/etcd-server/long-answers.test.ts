@@ -1,19 +1,22 @@
-// The room for long answers: what is built, what waits, who gives way.
+// Tests the memory budget for large responses: admission, queueing and restarts.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { nobody } from '../../../store/etcd-server/caller-identity.js';
 import type { Call } from '../../../store/etcd-server/handler-types.js';
 import { kvService } from '../../../store/etcd-server/services/kv-service.js';
-import { LongAnswers, type AnswerSize } from '../../../store/etcd-server/services/response-memory-budget.js';
+import {
+  LongAnswers,
+  type AnswerSize,
+} from '../../../store/etcd-server/services/response-memory-budget.js';
 import { runEtcd, type RunningEtcd } from './running-etcd.js';
 
 const utf8 = (text: string): Buffer => Buffer.from(text);
 
-/** Room for two answers of half a megabyte. */
+/** The budget, which fits two responses of half a megabyte. */
 const megabyte = 1_000_000;
 
 interface Asked {
   readonly call: Call;
-  /** The client has read the answer, or gives up. */
+  /** Simulates the client reading the response or canceling. */
   end(): void;
 }
 
@@ -35,10 +38,10 @@ function ask(): Asked {
   };
 }
 
-/** Lets everything happen that waits for nobody. */
+/** Runs all work that is not blocked. */
 const settle = () => new Promise(setImmediate);
 
-/** Answers a call with `bytes`, and notes it. */
+/** Builds a response of `bytes` and records it in `built`. */
 function give(answers: LongAnswers, { call }: Asked, bytes: number, built: number[]) {
   return answers.give(call, async (size) => {
     size.addBytes(bytes);
@@ -46,7 +49,7 @@ function give(answers: LongAnswers, { call }: Asked, bytes: number, built: numbe
   });
 }
 
-it('an answer waits until those before it have been read', async () => {
+it('a large response waits until earlier ones have been read', async () => {
   const answers = new LongAnswers(megabyte);
   const built: number[] = [];
   const [first, second, third, fourth] = [ask(), ask(), ask(), ask()];
@@ -64,7 +67,7 @@ it('an answer waits until those before it have been read', async () => {
   expect(built).toEqual([500_001, 500_002, 900_003, 900_004]);
 });
 
-it('a short answer never waits, and who gives up leaves the line', async () => {
+it('a small response never waits, and a canceled call leaves the queue', async () => {
   const answers = new LongAnswers(megabyte);
   const built: number[] = [];
   const [long, other, last] = [ask(), ask(), ask()];
@@ -79,7 +82,7 @@ it('a short answer never waits, and who gives up leaves the line', async () => {
   expect(built).toEqual([2 * megabyte, 1000, 100_001]);
 });
 
-it('of answers that grow beyond the room together the oldest goes on, the others begin anew', async () => {
+it('when concurrent responses exceed the budget, the oldest continues and the others restart', async () => {
   const answers = new LongAnswers(megabyte);
   const log: string[] = [];
   const calls = [ask(), ask(), ask()];
@@ -97,13 +100,13 @@ it('of answers that grow beyond the room together the oldest goes on, the others
   });
   await Promise.all(all);
   expect(log.slice(0, 4)).toEqual(['0 begins', '1 begins', '2 begins', '0 is done']);
-  // One after the other, in whichever order they gave way.
+  // The others run sequentially, in any order.
   const [next] = log.slice(4);
   expect(log.slice(5, 6)).toEqual([next?.replace('begins', 'is done')]);
   expect(log).toHaveLength(8);
 });
 
-it('what may be done once only waits for its room before it is done, and a few begin at a time', async () => {
+it('non-restartable responses wait for the budget before running, four at a time', async () => {
   const answers = new LongAnswers(megabyte);
   const [unread, ...writers] = Array.from({ length: 21 }, ask);
   await give(answers, unread!, megabyte, []);
@@ -128,7 +131,7 @@ it('what may be done once only waits for its room before it is done, and a few b
   await Promise.all(all);
 });
 
-it('what is made once is not made anew when it gets longer than was known', async () => {
+it('a non-restartable response is not restarted when it exceeds its estimate', async () => {
   const answers = new LongAnswers(megabyte);
   await give(answers, ask(), megabyte, []);
   let made = 0;
@@ -141,7 +144,7 @@ it('what is made once is not made anew when it gets longer than was known', asyn
   expect(made).toBe(1);
 });
 
-it('of many long answers that are ready at once a few are sent in a turn', async () => {
+it('only a few large responses are sent per event-loop iteration', async () => {
   const etcd = await runEtcd();
   const served = kvService(etcd.member);
   const handlerOf = (name: string) => {
@@ -171,14 +174,14 @@ it('of many long answers that are ready at once a few are sent in a turn', async
   isOver = true;
   await counting;
   await etcd.close();
-  // Two megabytes, begun in a turn, and ended in the next.
+  // The send budget is 2 MiB, and a response can finish one iteration after it starts.
   expect(sentMost).toBeGreaterThan(0);
   expect(sentMost).toBeLessThanOrEqual(6);
 });
 
-describe('of writes that read', () => {
+describe('writes that return data', () => {
   let etcd: RunningEtcd;
-  /** Calls a method of the API with room for little more than one long answer. */
+  /** Calls a KV method with a budget that one large response exhausts. */
   let send: (name: string, request: object, asked: Asked) => Promise<unknown>;
 
   beforeAll(async () => {
@@ -203,7 +206,7 @@ describe('of writes that read', () => {
     ],
   });
 
-  it('nested transactions have no more operations than one turn can take', async () => {
+  it('rejects nested transactions with too many operations in total', async () => {
     const reads = Array.from({ length: 50 }, () => ({ request_range: under('short') }));
     const nested = (count: number) => ({
       success: Array.from({ length: count }, () => ({ request_txn: { success: reads } })),
@@ -212,7 +215,7 @@ describe('of writes that read', () => {
     await expect(send('Txn', nested(50), ask())).rejects.toThrow('too many operations');
   });
 
-  it('those that give back much wait for those before them, others for nobody', async () => {
+  it('delays writes with large responses, but not writes with small ones', async () => {
     const [unread, writer] = [ask(), ask()];
     await send('Range', under('long'), unread);
     await send('Txn', writeAndRead('short'), ask());
@@ -227,7 +230,7 @@ describe('of writes that read', () => {
     expect(log).toEqual(['read', 'written']);
   });
 
-  it('one that gives back a single long value waits as well while others are unread', async () => {
+  it('delays a write that returns one large value while the budget is exhausted', async () => {
     const [unread, writer, putter] = [ask(), ask(), ask()];
     await send('Range', under('long'), unread);
     const get = { key: utf8('long/1') };
@@ -237,7 +240,7 @@ describe('of writes that read', () => {
     ];
     const written = send('Txn', { success }, writer);
     const put = send('Put', { ...get, value: new Uint8Array(megabyte), prev_kv: true }, putter);
-    // Whatever was proposed before this one has been written.
+    // Every write proposed before this one has now been applied.
     await send('Put', { key: utf8('later'), value: utf8('1') }, ask());
     expect(await send('Range', { key: utf8('single') }, ask())).toMatchObject({ count: 0 });
     unread.end();
@@ -248,7 +251,7 @@ describe('of writes that read', () => {
     expect(await send('Range', { key: utf8('single') }, ask())).toMatchObject({ count: 1 });
   });
 
-  it('a long value is written at once where the transaction reads only if it does not write', async () => {
+  it('does not delay a large put whose transaction reads only in the other branch', async () => {
     const unread = ask();
     await send('Range', under('long'), unread);
     const put = { key: utf8('other'), value: new Uint8Array(megabyte) };
@@ -258,7 +261,7 @@ describe('of writes that read', () => {
     unread.end();
   });
 
-  it('what one writes itself, and reads, counts with its key', async () => {
+  it('counts the keys that a transaction writes and then reads', async () => {
     const [unread, writer] = [ask(), ask()];
     await send('Range', under('long'), unread);
     const put = { key: utf8(`named/${'x'.repeat(megabyte / 10)}`), value: utf8('1') };

@@ -1,4 +1,4 @@
-// What the gateway prints in pieces is what it would print at once.
+// Streamed JSON must equal the JSON that is produced in one step.
 import { describe, expect, it } from '@jest/globals';
 import { messageType } from '../../../store/etcd-server/codec.js';
 import { encodeLong } from '../../../store/etcd-server/chunked-encoder.js';
@@ -22,8 +22,8 @@ const ranges = (count: number) => ({
   ],
 });
 
-describe('a long answer as JSON', () => {
-  it('has the text of a short one, in small pieces', async () => {
+describe('a large gateway response', () => {
+  it('is streamed in small pieces that add up to the same JSON', async () => {
     const bytes = await encodeLong(name, ranges(20));
     const type = messageType(name);
     expect(bytes.equals(type.encode(ranges(20)))).toBe(true);
@@ -33,7 +33,7 @@ describe('a long answer as JSON', () => {
     for (const piece of pieces) expect(piece.length).toBeLessThan(100_000);
   });
 
-  it('is encoded in turns though each of its lists is short', async () => {
+  it('yields to the event loop during encoding even if each list is short', async () => {
     let turns = 0;
     let isDone = false;
     const count = (): void => {

@@ -1,4 +1,4 @@
-// A client of the gateway over TLS that sends its next requests before it has read the last answers.
+// Tests gateway clients that pipeline requests without reading the earlier responses.
 import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
 import { connect } from 'node:tls';
@@ -16,7 +16,7 @@ const call = (method: string, message: object): string => {
   return `POST /v3/${method} HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
 };
 
-it('a long request behind an answer that is not read yet arrives whole', async () => {
+it('a large request pipelined behind an unread response arrives intact', async () => {
   const issuer = createAuthority('ca', valid);
   const { certificate, key } = createServerCertificate(issuer, 'ca', 'a', ['127.0.0.1'], valid);
   const failures: unknown[] = [];
@@ -44,7 +44,7 @@ it('a long request behind an answer that is not read yet arrives whole', async (
   expect(failures).toEqual([]);
 }, 10_000);
 
-it('a watch behind an answer that is not read yet ends with its connection', async () => {
+it('a watch pipelined behind an unread response ends when the connection closes', async () => {
   const running = await runApi();
   const { member, api, url } = running;
   await member.store.txn(txnOf([putOp('big', 'x'.repeat(1_000_000))]));

@@ -1,4 +1,4 @@
-// A gRPC client that hides nothing: every message as it came, every failure as code and text.
+// A low-level gRPC client that returns messages unchanged and errors as a code and details.
 import { once } from 'node:events';
 import { Client, credentials, Metadata, type ClientDuplexStream } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
@@ -17,7 +17,7 @@ export type Outcome<T> =
 export class RawClient {
   readonly #client: Client;
 
-  /** `url`: http://host:port. */
+  /** `url` has the form http://host:port. */
   constructor(
     url: string,
     channel: ChannelCredentials = credentials.createInsecure(),
@@ -51,7 +51,7 @@ export class RawClient {
     });
   }
 
-  /** The answer of a call that must succeed. */
+  /** Returns the response, and throws if the call fails. */
   async ask<Path extends keyof Methods>(
     path: Path,
     request: Partially<Methods[Path][0]>,
@@ -76,7 +76,7 @@ export class RawClient {
     );
   }
 
-  /** All messages of a server stream, and how it ended (undefined: well). */
+  /** Returns all messages of a server stream, and its error if it failed. */
   async collect<Path extends keyof Methods>(
     path: Path,
     request: Partially<Methods[Path][0]>,
@@ -111,7 +111,8 @@ export class RawStream<Request, Answer> {
       this.#wake();
     });
     raw.on('error', (error) => {
-      const { code, details } = error as unknown as Failure; // as: grpc-js's ServiceError
+      // Safe because grpc-js emits ServiceErrors.
+      const { code, details } = error as unknown as Failure;
       this.failure = { code, details };
       this.#over();
     });
@@ -136,7 +137,7 @@ export class RawStream<Request, Answer> {
     this.#raw.resume();
   }
 
-  /** Undefined: the stream is over. */
+  /** Resolves to undefined when the stream has ended. */
   async next(): Promise<Answer | undefined> {
     for (;;) {
       const message = this.#received.shift();

@@ -1,4 +1,4 @@
-// etcd's whole API (gRPC, gateway, pages) over a member in memory, on free ports.
+// Starts the full etcd API (gRPC, gateway, health and metrics) for an in-memory member.
 import { startEtcdApi, type EtcdApi, type EtcdApiOptions } from '../../../store/etcd-api.js';
 import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
 
@@ -42,7 +42,7 @@ export interface Answer {
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** One call of the gateway. */
+/** Makes one gateway call. */
 export async function post(
   url: string,
   path: string,

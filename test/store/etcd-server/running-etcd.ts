@@ -1,4 +1,4 @@
-// Our server over a member of its own, on free ports, for the tests of this folder.
+// Starts the gRPC server for a member with a temporary data directory, on a free port.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -52,8 +52,8 @@ function get(url: string, options: object = {}): Promise<string> {
   });
 }
 
-describe('the header of an answer', () => {
-  it('tells the revision that the request made, whatever else was written before the reply', async () => {
+describe('the response header', () => {
+  it('has the revision of its own request when writes are concurrent', async () => {
     const { url } = await run();
     const client = clientOf(url);
     const ids = Array.from({ length: 20 }, (_, i) => BigInt(i + 1));
@@ -61,7 +61,7 @@ describe('the header of an answer', () => {
       await client.ask('etcdserverpb.Lease/LeaseGrant', { ID, TTL: 60 });
       await client.ask('etcdserverpb.KV/Put', { key: bytes(`${ID}`), lease: ID });
     }
-    // They share a log entry, and so the turn in which they are applied.
+    // The revocations share a log entry, so they are applied together.
     const revoked = await Promise.all(
       ids.map((ID) => client.ask('etcdserverpb.Lease/LeaseRevoke', { ID })),
     );
@@ -70,8 +70,8 @@ describe('the header of an answer', () => {
   });
 });
 
-describe('an answer with more keys than one turn reads', () => {
-  it('is whole, by gRPC and by the gateway', async () => {
+describe('a response that spans several read slices', () => {
+  it('is complete over gRPC and the gateway', async () => {
     const keys = Array.from({ length: 3_000 }, (_, index) => `k${1_000 + index}`);
     const api = await runApi({ maxTxnOps: keys.length });
     closers.push(() => api.close());
@@ -90,7 +90,7 @@ describe('an answer with more keys than one turn reads', () => {
     });
     expect(body).toMatchObject({ count: '3000', header: { revision: '2' } });
     expect(body['kvs']).toHaveLength(3_000);
-    // What a txn reads, and what a delete gives back, inside other messages or not.
+    // The same holds for a nested range in a txn and for the previous values of a delete.
     const { responses } = await client.ask('etcdserverpb.KV/Txn', {
       success: [
         { request_put: { key: bytes('z') } },
@@ -136,12 +136,12 @@ describe('one port', () => {
     expect(await get(server.urls[1]!)).toBe('by HTTP/1');
   });
 
-  it('refuses URLs that are none to listen on', async () => {
+  it('rejects invalid listen URLs', async () => {
     await expect(run({ listenClientUrls: ['ftp://127.0.0.1:0'] })).rejects.toThrow(TypeError);
     await expect(run({ listenClientUrls: ['https://127.0.0.1:0'] })).rejects.toThrow(TypeError);
   });
 
-  it('counts the connections it refuses', async () => {
+  it('counts connections that exceed the limit', async () => {
     const { url, server } = await run({ http, connectionsMax: 1 });
     const { port } = new URL(url);
     const kept = connect(Number(port), '127.0.0.1');
@@ -170,7 +170,7 @@ describe('TLS', () => {
   };
   const channel = credentials.createSsl(tls.trustedCa, pem(own.key), pem(own.certificate));
 
-  it('serves both, and takes the name in the certificate for the user', async () => {
+  it('serves gRPC and HTTP/1, and uses the certificate CN as the user', async () => {
     const { url } = await run({ http, tls, listenClientUrls: ['https://127.0.0.1:0'] });
     const client = clientOf(url, channel);
     await client.ask('etcdserverpb.KV/Put', { key: bytes('a') });
@@ -183,7 +183,7 @@ describe('TLS', () => {
     expect((await client.ask('etcdserverpb.KV/Range', { key: bytes('a') })).count).toBe(1);
   });
 
-  it('refuses who has no certificate', async () => {
+  it('rejects a client without a certificate', async () => {
     const { url } = await run({ http, tls, listenClientUrls: ['https://127.0.0.1:0'] });
     await expect(get(url, { ca: tls.trustedCa })).rejects.toBeDefined();
     const client = clientOf(url, credentials.createSsl(tls.trustedCa));
@@ -194,7 +194,7 @@ describe('TLS', () => {
 });
 
 describe('a call', () => {
-  it('is refused in etcd’s words', async () => {
+  it('fails with the same error messages as in etcd', async () => {
     const { url } = await run();
     const client = clientOf(url);
     const failureOf = async (...call: Parameters<RawClient['call']>): Promise<unknown> =>
@@ -235,13 +235,13 @@ describe('a call', () => {
     [{ action: 0, version: '3.5' }, 12, 'etcdserver: downgrade is not supported'],
     [{ action: 1, version: '3.5.0' }, 12, 'etcdserver: downgrade is not supported'],
     [{ action: 2 }, 9, 'etcdserver: no inflight downgrade job'],
-  ])('to downgrade is refused: %j', async (request, code, details) => {
+  ])('to Downgrade is rejected: %j', async (request, code, details) => {
     const { url } = await run();
     const { failure } = await clientOf(url).call('etcdserverpb.Maintenance/Downgrade', request);
     expect(failure).toEqual({ code, details });
   });
 
-  it('is counted', async () => {
+  it('is counted in the gRPC metrics', async () => {
     const { url, server } = await run();
     const client = clientOf(url);
     await client.ask('etcdserverpb.KV/Put', { key: bytes('a') });
@@ -261,8 +261,8 @@ describe('a call', () => {
   });
 });
 
-describe('answers', () => {
-  it('have the headers etcd gives them', async () => {
+describe('responses', () => {
+  it('have the same headers as in etcd', async () => {
     const { url, member } = await run();
     const client = clientOf(url);
     await put(member.store, 'a', '1');
@@ -286,7 +286,7 @@ describe('answers', () => {
     });
   });
 
-  it('say whether the member serves', async () => {
+  it('of the gRPC health service report the serving status', async () => {
     const client = clientOf((await run()).url);
     const check = (service: string) => client.call('grpc.health.v1.Health/Check', { service });
     expect(await check('')).toEqual({ answer: { status: 1 } });
@@ -300,8 +300,8 @@ describe('answers', () => {
   });
 });
 
-describe('a lease', () => {
-  it('is kept alive by as many answers as requests, without time left when it is gone', async () => {
+describe('LeaseKeepAlive', () => {
+  it('responds once per request, with a TTL of 0 for an unknown lease', async () => {
     const client = clientOf((await run()).url);
     await client.ask('etcdserverpb.Lease/LeaseGrant', { ID: 9n, TTL: 100 });
     const stream = client.stream('etcdserverpb.Lease/LeaseKeepAlive');

@@ -1,4 +1,4 @@
-// Clients that ask and do not read: over gRPC, and over HTTP through the gateway.
+// Tests clients that stop reading, over gRPC and through the gateway.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -13,7 +13,7 @@ beforeAll(async () => {
   running = await runApi({}, { unreadMs });
   client = new RawClient(running.url);
   const value = Buffer.alloc(1_000_000, 'v');
-  // Its buffers take less than sixteen of them, and the client of gRPC sixteen answers.
+  // Socket buffers hold fewer than 16 of these values, and the gRPC client buffers 16 responses.
   for (let i = 0; i < 50; i++)
     await client.ask('etcdserverpb.KV/Put', { key: Buffer.from(`a${i % 16}`), value });
 });
@@ -22,22 +22,22 @@ afterAll(async () => {
   await running.close();
 });
 
-it('cuts off who reads nothing of an answer of the gateway', async () => {
+it('closes a gateway connection whose client does not read the response', async () => {
   const { hostname, port } = new URL(running.url);
   const body = JSON.stringify({ key: base64('a'), range_end: base64('b') });
   const socket = connect(Number(port), hostname);
   socket.write(
     `POST /v3/kv/range HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
   );
-  // Its first bytes, and then no more until the server has given up.
+  // Receive the first bytes, then read nothing until the server closes the connection.
   await once(socket, 'readable');
   const { metrics } = running.api;
-  // That of the other client stays.
+  // The gRPC client's connection stays open.
   while (metrics.connections > 1) await new Promise(setImmediate);
   socket.destroy();
 });
 
-it('cuts off who reads nothing more of a watch, also after a silence', async () => {
+it('cancels a watch whose client stops reading, even after an idle period', async () => {
   const { metrics } = running.api;
   const stream = client.stream('etcdserverpb.Watch/Watch');
   const range = { key: Buffer.from('a'), range_end: Buffer.from('b') };

@@ -1,4 +1,4 @@
-// Many requests that one HTTP/2 connection sends at once: see store/etcd-server/stream-gate.ts.
+// Tests bursts of requests on one HTTP/2 connection.
 import { once } from 'node:events';
 import { connect, constants } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
@@ -9,7 +9,7 @@ import { preface } from '../../../store/etcd-server/http2-authority-fix.js';
 import { perTurnMax } from '../../../runtime/scheduler/request-gate.js';
 import { runEtcd } from './running-etcd.js';
 
-it('begin in several turns of the event loop, also when some are taken back', async () => {
+it('spreads a burst of streams over several event-loop iterations, even if some are reset', async () => {
   const begun = [0];
   const etcd = await runEtcd({
     http: (request, response) => {
@@ -42,11 +42,11 @@ it('begin in several turns of the event loop, also when some are taken back', as
   await etcd.close();
 });
 
-it('of a client that breaks the protocol at once is over before it begins', async () => {
+it('survives a protocol error that closes a stream before it starts', async () => {
   const etcd = await runEtcd({ http: (_, response) => response.end() });
   const settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
   const settingsAck = [0, 0, 0, 4, 1, 0, 0, 0, 0];
-  // GET, http, /, authority "a", with more to come; no ping belongs to a stream.
+  // An open-ended GET / with authority "a", then a PING on a stream, which is a protocol error.
   const get = [0, 0, 6, 1, 4, 0, 0, 0, 1, 0x82, 0x86, 0x84, 0x01, 1, 97];
   const badPing = [0, 0, 8, 6, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0];
   const frames = Buffer.from([...settings, ...settingsAck, ...get, ...badPing]);

@@ -1,4 +1,4 @@
-// Watches with much to tell, and receivers that are slow or read nothing.
+// Tests watches with many events and clients that read slowly or not at all.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { methodType } from '../../../store/etcd-server/codec.js';
 import type { WatchRequest, WatchResponse } from '../../../store/etcd-server/messages.js';
@@ -33,8 +33,8 @@ async function next(): Promise<WatchResponse> {
 const seen = ({ events }: WatchResponse): string[] =>
   events.map(({ kv }) => `${text(kv!.key)}@${kv!.mod_revision}`);
 
-describe('a revision with more events than a function may have arguments', () => {
-  it('reaches watches whole, in fragments or not, and they go on', async () => {
+describe('a revision with more events than the JavaScript argument limit', () => {
+  it('is delivered completely, with or without fragments, and the watches continue', async () => {
     const keys = Array.from({ length: 130_000 }, (_, index) => `k${index}`);
     const limits = { maxTxnOps: keys.length, maxRequestBytes: 2 ** 26 };
     const big = await runApi(limits);
@@ -46,7 +46,7 @@ describe('a revision with more events than a function may have arguments', () =>
         await watch.next();
       }
       await big.member.store.txn(txnOf(keys.map((key) => putOp(key))));
-      // Behind the events, not ahead of them.
+      // The progress response must not overtake the events.
       watch.send({ progress_request: {} });
       const got: Record<string, string[]> = { 0: [], 1: [] };
       while (got['0']!.length + got['1']!.length < 2 * keys.length) {
@@ -58,7 +58,7 @@ describe('a revision with more events than a function may have arguments', () =>
       await put(big.member.store, 'next');
       for (let left = 2; left > 0;) {
         const answer = (await watch.next())!;
-        if (answer.events.length === 0) continue; // the progress
+        if (answer.events.length === 0) continue; // Skip the progress response.
         expect(seen(answer)).toEqual(['next@3']);
         left--;
       }
@@ -70,7 +70,7 @@ describe('a revision with more events than a function may have arguments', () =>
 });
 
 describe('a stream', () => {
-  it('loses and doubles nothing when its receiver is slow', async () => {
+  it('neither loses nor duplicates events for a slow client', async () => {
     stream.send({ create_request: { key: bytes('a') } });
     await next();
     stream.pause();
@@ -83,7 +83,7 @@ describe('a stream', () => {
     expect(revisions).toEqual(Array.from({ length: 400 }, (_, index) => index + 2));
   });
 
-  it('keeps one long answer at a time for a receiver that reads nothing', async () => {
+  it('buffers one large response at a time for a client that does not read', async () => {
     for (let i = 0; i < 20; i++) await putKey('a', 'v'.repeat(1_100_000));
     const { metrics } = etcd.server;
     stream.pause();
@@ -96,7 +96,7 @@ describe('a stream', () => {
     expect(metrics.eventsSent).toBe(20);
   });
 
-  it('takes no more requests from a client that does not read their answers', async () => {
+  it('stops reading requests from a client that does not read the responses', async () => {
     stream.pause();
     const sent = 10_000;
     const refused = { key: bytes('b'), range_end: bytes('a') };

@@ -43,7 +43,7 @@ const seen = ({ events }: WatchResponse): string[] =>
   events.map(({ kv }) => `${text(kv!.key)}@${kv!.mod_revision}`);
 
 describe('a watch', () => {
-  it('says that it was created, then gives history and goes on live', async () => {
+  it('confirms its creation, replays history and continues live', async () => {
     await putKey('a');
     await putKey('b');
     expect(await create({ key: bytes('a'), start_revision: 2 })).toMatchObject({
@@ -59,7 +59,7 @@ describe('a watch', () => {
     expect(live.header?.revision).toBe(4);
   });
 
-  it('gives all events of one revision in one answer', async () => {
+  it('sends all events of one revision in one response', async () => {
     await create({ key: bytes('a'), range_end: bytes('c') });
     await client.ask('etcdserverpb.KV/Txn', {
       success: ['a', 'b', 'c'].map((key) => ({ request_put: { key: bytes(key) } })),
@@ -67,7 +67,7 @@ describe('a watch', () => {
     expect(seen(await next())).toEqual(['a@2', 'b@2']);
   });
 
-  it('splits an answer that is too big, if that was asked for', async () => {
+  it('fragments an oversized response if the client allows it', async () => {
     await create({ ...all, range_end: all.end, fragment: true });
     await client.ask('etcdserverpb.KV/Txn', {
       success: ['a', 'b', 'c'].map((key) => ({
@@ -79,7 +79,7 @@ describe('a watch', () => {
     expect(parts.flatMap(seen)).toEqual(['a@2', 'b@2', 'c@2']);
   });
 
-  it('leaves out what its filters say, and tells what was there before', async () => {
+  it('applies filters and includes prev_kv if requested', async () => {
     await create({ key: bytes('a'), filters: [1], prev_kv: true });
     await create({ key: bytes('a'), filters: [0] });
     await putKey('a', 'old');
@@ -94,7 +94,7 @@ describe('a watch', () => {
     expect(text((await next()).events[0]!.prev_kv!.value)).toBe('new');
   });
 
-  it('is cancelled with where history begins when it starts before that', async () => {
+  it('is canceled with compact_revision if it starts at a compacted revision', async () => {
     for (const value of ['1', '2', '3', '4']) await putKey('a', value);
     await etcd.member.store.compact(4);
     expect((await create({ key: bytes('a'), start_revision: 3 })).created).toBe(true);
@@ -109,7 +109,7 @@ describe('a watch', () => {
     expect(seen(await next())).toEqual(['a@4', 'a@5']);
   });
 
-  it('starts in the future when asked to', async () => {
+  it('can start at a future revision', async () => {
     await create({ key: bytes('a'), start_revision: 4 });
     for (const value of ['1', '2', '3', '4']) await putKey('a', value);
     expect(seen(await next())[0]).toBe('a@4');
@@ -122,7 +122,7 @@ describe('a watch', () => {
       'etcdserver: mvcc: required revision has been compacted',
     ],
     [{ key: bytes('a'), watch_id: 7n }, 'mvcc: duplicate watch ID provided on the WatchStream'],
-  ])('is refused when it makes no sense: %j', async (request, cancel_reason) => {
+  ])('is rejected if the request is invalid: %j', async (request, cancel_reason) => {
     expect((await create({ key: bytes('z'), watch_id: 7n })).watch_id).toBe(7n);
     expect(await create(request)).toMatchObject({
       watch_id: -1n,
@@ -132,7 +132,7 @@ describe('a watch', () => {
     });
   });
 
-  it('goes on when the requests end, and ends when it is cancelled', async () => {
+  it('continues after a half-close and ends when it is canceled', async () => {
     await create({ key: bytes('a') });
     await create({ key: bytes('b'), watch_id: -9n });
     stream.send({ cancel_request: { watch_id: 0n } });
@@ -147,7 +147,7 @@ describe('a watch', () => {
 });
 
 describe('progress', () => {
-  it('is told on request, behind every event before it', async () => {
+  it('is sent on request, after all earlier events', async () => {
     await create({ key: bytes('a') });
     for (let i = 0; i < 20; i++) await putKey('a', String(i));
     stream.send({ progress_request: {} });
@@ -162,7 +162,7 @@ describe('progress', () => {
     expect(revisions).toHaveLength(20);
   });
 
-  it('is not told while a watch starts in the future, nor without any watch', async () => {
+  it('is not sent while a watch starts at a future revision, or without a watch', async () => {
     stream.send({ progress_request: {} });
     await create({ key: bytes('a'), start_revision: 3 });
     stream.send({ progress_request: {} });
@@ -174,7 +174,7 @@ describe('progress', () => {
     expect(await next()).toMatchObject({ watch_id: -1n, header: { revision: 3 } });
   });
 
-  it('is told now and then to a watch that asked for it and got nothing', async () => {
+  it('is sent periodically to an idle watch with progress_notify', async () => {
     await create({ key: bytes('quiet'), progress_notify: true });
     await create({ key: bytes('a') });
     clock.advance(1100);
@@ -184,7 +184,7 @@ describe('progress', () => {
 });
 
 describe('a stream', () => {
-  it('shares its events with other streams, each under its own id', async () => {
+  it('gets the same events as other streams, with its own watch ID', async () => {
     const streams = Array.from({ length: 20 }, () => client.stream('etcdserverpb.Watch/Watch'));
     for (const [index, each] of streams.entries()) {
       each.send({ create_request: { key: bytes('a'), watch_id: BigInt(index) } });
@@ -198,7 +198,7 @@ describe('a stream', () => {
       });
   });
 
-  it('ends its watches with it', async () => {
+  it('cancels its watches when it closes', async () => {
     await create({ key: bytes('a') });
     await create({ key: bytes('b') });
     expect(etcd.server.metrics.watches).toBe(2);
@@ -207,7 +207,7 @@ describe('a stream', () => {
     expect(etcd.server.metrics.watches).toBe(0);
   });
 
-  it('is told when the server stops', async () => {
+  it('ends with Unavailable when the server stops', async () => {
     await create({ key: bytes('a') });
     await etcd.server.close();
     expect(await stream.next()).toBeUndefined();
