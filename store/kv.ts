@@ -116,17 +116,6 @@ export type RangeOp = { readonly type: 'range' } & RangeQuery;
 /** A nested transaction. */
 export interface TxnOp {
   readonly type: 'txn';
-  /**
-   * Runs a transaction atomically. All puts and deletes go through this method.
-   * @throws StoreError such as `lease-not-found`, `duplicate-key`, `too-many-ops` or `no-space`.
-   * @example
-   *   // Creates the key only if it does not exist.
-   *   const { succeeded } = await kv.txn({
-   *     compare: [{ key, target: 'create', result: 'equal', number: 0 }],
-   *     success: [{ type: 'put', key, value }],
-   *     failure: [],
-   *   });
-   */
   readonly txn: Txn;
 }
 
@@ -252,6 +241,17 @@ export interface KeyValueStore {
    * @throws StoreError `compacted` or `future-revision` if `query.revision` is not available.
    */
   range(query: RangeQuery): Promise<RangeResult>;
+  /**
+   * Runs a transaction atomically. All puts and deletes go through this method.
+   * @throws StoreError such as `lease-not-found`, `duplicate-key`, `too-many-ops` or `no-space`.
+   * @example
+   *   // Creates the key only if it does not exist.
+   *   const { succeeded } = await kv.txn({
+   *     compare: [{ key, target: 'create', result: 'equal', number: 0 }],
+   *     success: [{ type: 'put', key, value }],
+   *     failure: [],
+   *   });
+   */
   txn(txn: Txn): Promise<TxnResult>;
   /**
    * Streams changes in revision order until `signal` aborts.
