@@ -6,7 +6,7 @@ import {
   createApplyPatch,
   withoutRepeatedItems,
 } from '../../apiserver/server/initial-objects/apply-patch.js';
-import { parseJson } from '../../apiserver/apimachinery/json/json.js';
+import { parseJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
@@ -23,6 +23,8 @@ export type ApplyResult = 'created' | 'configured' | 'unchanged';
 
 /** The API's limit on the total size of an object's annotations. */
 const maxAnnotationBytes = 256 * 1024;
+
+const maxPatchAttempts = 5;
 
 const kubectlManager = 'kubectl-client-side-apply';
 
@@ -59,11 +61,37 @@ export async function applyClientSide(
     // Only managedFields record what that apply set, so the server removes the dropped fields.
     live = (await endpoint.patch('apply', forServerSide(configuration), { force: true })) ?? live;
   }
-  const change = createApplyPatch(lastAppliedOf(live), rebased(desired, before, live), live);
-  if (change === undefined)
-    return contentOf(live) === contentOf(before) ? 'unchanged' : 'configured';
-  await endpoint.patch(change.type, change.patch);
-  return 'configured';
+  const isPatched = await patchLive(endpoint, rebased(desired, before, live), live);
+  return isPatched || contentOf(live) !== contentOf(before) ? 'configured' : 'unchanged';
+}
+
+/** Sends the three-way patch. Resolves to false if there is nothing to change. */
+async function patchLive(
+  endpoint: ObjectEndpoint,
+  desired: KubeObject,
+  live: KubeObject,
+  attempt = 1,
+): Promise<boolean> {
+  const change = createApplyPatch(lastAppliedOf(live), desired, live);
+  if (change === undefined) return false;
+  const { type, patch } = change;
+  // A list that is replaced whole contains copies of other clients' items. The precondition keeps
+  // the patch from undoing a change to them that was made after the read.
+  const replacesList = stringifyJson(patch).includes('{"$patch":"replace"}');
+  if (replacesList) {
+    const metadata = isJsonObject(patch['metadata']) ? patch['metadata'] : {};
+    patch['metadata'] = { resourceVersion: live.metadata.resourceVersion, ...metadata };
+  }
+  try {
+    await endpoint.patch(type, patch);
+    return true;
+  } catch (error) {
+    const isConflict = error instanceof ServerError && error.code === 409;
+    const shouldRetry = replacesList && isConflict && attempt < maxPatchAttempts;
+    const current = shouldRetry ? await endpoint.get() : undefined;
+    if (current === undefined) throw error;
+    return patchLive(endpoint, desired, current, attempt + 1);
+  }
 }
 
 export interface ServerSideOptions {

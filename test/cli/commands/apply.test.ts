@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
+import { ObjectEndpoint } from '../../../cli/client/object-endpoint.js';
 import { widgets } from '../../support/cluster-in-process.js';
 import { Kubectl } from '../../support/kubectl.js';
 import { configMap, namespace, useCli } from '../in-process.js';
@@ -34,6 +35,26 @@ const widget = (spec: object, metadata: object = {}) => ({
   kind: 'Widget',
   metadata: { name: 'w', ...metadata },
   spec,
+});
+
+it('keeps an item that another client adds while apply replaces a list with repeated keys', async () => {
+  const apply = async (...pairs) =>
+    cli.run('apply', '-f', await cli.write('web', deployment({ env: env(...pairs) })));
+  await apply('A=1', 'A=2');
+  const { get } = ObjectEndpoint.prototype;
+  const spy = jest.spyOn(ObjectEndpoint.prototype, 'get').mockImplementationOnce(async function () {
+    const stale = await get.call(this);
+    await cli.client().change(deployment({}), (live) => {
+      live.spec.template.spec.containers[0].env.push(...env('B=other'));
+    });
+    return stale;
+  });
+  try {
+    expect((await apply('A=1', 'A=3')).stdout).toBe('deployment.apps/web configured\n');
+  } finally {
+    spy.mockRestore();
+  }
+  expect((await containerOf()).env).toEqual(env('A=1', 'A=3', 'B=other'));
 });
 
 describe('apply -f', () => {
